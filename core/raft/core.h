@@ -53,6 +53,10 @@ struct Raft::Core {
     bool lease_released = false;
     // Payload bytes of the entries behind the commit index.
     uint64_t uncommitted_bytes = 0;
+    // The longest that the other voters have recently taken to commit an entry without this
+    // server's disk, and when that measurement expires.
+    Duration quorum_sync_time{};
+    Instant quorum_sync_expires = Instant::Past();
   };
 
   Core(NodeId id, const Options& options, Recovered recovered, const Moment& moment);
@@ -89,6 +93,14 @@ struct Raft::Core {
   Instant QuorumDeadline() const;
   // When the write under way has taken so long that the disk counts as stuck.
   Instant DiskStallDeadline() const { return writes.oldest() + options.disk_stall_timeout; }
+  // When this leader's disk is so much slower than the others that it has to step down.
+  Instant SlowLeaderDeadline() const;
+  void NoteQuorumSync(Instant now);
+  void WaitForSlowVoters(Instant now, Duration own_sync_time);
+  bool IsUndecided() const {
+    return undecided_term != Term(0) && undecided_term == hard_state.term;
+  }
+  void ResumeCandidacy(const Moment& moment, NodeId voter);
   void OnLeaderClosed(const Moment& moment);
   // Shortens the next election timeout to `first`, once for each lost leader.
   void ShortenElectionTimeout(Duration first);
@@ -217,6 +229,9 @@ struct Raft::Core {
   // conceded a pre-vote.
   bool timeout_shortened = false;
   bool conceded = false;
+  // The term that this server has campaigned in, until that election is decided. Votes for it still
+  // count after the election timeout. It is volatile, so that no server leads a term twice.
+  Term undecided_term;
 
   // Volatile, in one role each.
   std::optional<Votes> votes;            // kPreCandidate, kCandidate

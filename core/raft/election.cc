@@ -10,13 +10,23 @@
 #include "core/raft/core.h"
 
 namespace konsul::raft {
+namespace {
+
+// A leader's write can wait for one sync before its own, so with equal disks it takes up to twice
+// as long as a commit.
+constexpr int kSlowLeaderFactor = 4;
+// In units of Options::disk_stall_timeout.
+constexpr int kQuorumSyncLifetime = 10;
+constexpr int kVoterWaitMax = 5;
+
+}  // namespace
 
 // ---- Time ---------------------------------------------------------------------------------------
 
 void Raft::Core::Tick(const Moment& moment) {
   if (role == Role::kLeader) {
-    const bool stuck = moment.now >= DiskStallDeadline() && !leadership->followers.empty() &&
-                       !mutation::On(Mutation::kHeartbeatOnStalledDisk);
+    const bool stuck =
+        moment.now >= SlowLeaderDeadline() && !mutation::On(Mutation::kHeartbeatOnStalledDisk);
     if (moment.now >= QuorumDeadline() || stuck) {
       // Somebody else may lead by now, or should: a leader that cannot write can only be in the
       // way (hashicorp/raft #503). Whoever waits here for an answer must not wait for ever.
@@ -64,7 +74,24 @@ Instant Raft::Core::NextDeadline() const {
     if (IsBatching(follower)) next = std::min(next, follower.batch_until);
   }
   return std::min({leadership->heartbeat_due, leadership->notice_due, QuorumDeadline(),
-                   DiskStallDeadline(), next});
+                   SlowLeaderDeadline(), next});
+}
+
+// Another leader would do better only if the others commit what this one has not synced yet, and
+// in a fraction of the time. When all disks are slow, an election only adds to the delay.
+Instant Raft::Core::SlowLeaderDeadline() const {
+  if (commit <= log.durable()) return Instant::Never();
+  return writes.oldest() +
+         std::max(options.disk_stall_timeout, kSlowLeaderFactor * leadership->quorum_sync_time);
+}
+
+// Before the commit index advances beyond what is durable here.
+void Raft::Core::NoteQuorumSync(Instant now) {
+  const Instant began = writes.OldestAfter(commit);
+  if (began == Instant::Never()) return;
+  if (now - began < leadership->quorum_sync_time && now < leadership->quorum_sync_expires) return;
+  leadership->quorum_sync_time = now - began;
+  leadership->quorum_sync_expires = now + kQuorumSyncLifetime * options.disk_stall_timeout;
 }
 
 // When a leader has been without a quorum for an election timeout (thesis 6.2).
@@ -103,6 +130,7 @@ void Raft::Core::OnLeaderContact(const Moment& moment) {
   promised_until = moment.now + options.lease_promise;
   election_timeout_min = options.election_timeout;
   timeout_shortened = conceded = false;
+  undecided_term = Term(0);
   ResetElectionTimer(moment);
 }
 
@@ -162,6 +190,7 @@ void Raft::Core::PreCampaign(const Moment& moment) {
 // all other servers". The own vote is a vote like any other: it counts once it is durable.
 void Raft::Core::Campaign(const Moment& moment, bool transfer) {
   hard_state = HardState{hard_state.term + 1, id};
+  undecided_term = hard_state.term;
   role = Role::kCandidate;
   leader = NodeId(0);
   campaigns_by_transfer = transfer;
@@ -191,6 +220,26 @@ void Raft::Core::AskForVotes(bool again) {
   }
 }
 
+// The vote requests leave only now, and the voters' disks may be as slow as this one. A timeout
+// before they have synced their votes would start term after term.
+void Raft::Core::WaitForSlowVoters(Instant now, Duration own_sync_time) {
+  if (own_sync_time <= options.heartbeat_interval) return;
+  election_due = std::max(election_due, now) +
+                 std::min(2 * own_sync_time, kVoterWaitMax * options.disk_stall_timeout);
+}
+
+// A vote has arrived after the election timeout, from a voter with a slower disk. Term and log are
+// unchanged since the campaign, so it goes on. The other voters repeat their responses.
+void Raft::Core::ResumeCandidacy(const Moment& moment, NodeId voter) {
+  KONSUL_CHECK(hard_state.vote == id && HardStateIsDurable(), "resumes without its own vote");
+  role = Role::kCandidate;
+  ResetElectionTimer(moment);
+  vote_retry_due = moment.now + options.heartbeat_interval;
+  votes = Votes{{id, true}, {voter, true}};
+  AskForVotes(/*again=*/true);
+  CountVotes(moment);
+}
+
 void Raft::Core::OwnVoteIsDurable(const Moment& moment) {
   votes->insert_or_assign(id, true);
   CountVotes(moment);
@@ -203,6 +252,7 @@ void Raft::Core::HandleVoteReply(const Moment& moment, const Message& message,
     const Term expected = reply.granted ? hard_state.term + 1 : hard_state.term;
     if (role != Role::kPreCandidate || message.term != expected) return;
   } else if (role != Role::kCandidate) {
+    if (reply.granted && IsUndecided()) ResumeCandidacy(moment, message.from);
     return;
   }
   if (mutation::On(Mutation::kCountRepeatedVotes) && reply.granted && (*votes)[message.from]) {
@@ -222,6 +272,7 @@ void Raft::Core::CountVotes(const Moment& moment) {
       break;
     case VoteResult::kLost:
       probe::Reached(role == Role::kCandidate ? Probe::kSplitVote : Probe::kPreVoteLost);
+      if (role == Role::kCandidate) undecided_term = Term(0);
       BecomeFollower(moment, hard_state.term, NodeId(0));
       break;
     case VoteResult::kWon:
@@ -240,6 +291,7 @@ void Raft::Core::CountVotes(const Moment& moment) {
 void Raft::Core::BecomeLeader(const Moment& moment) {
   votes.reset();
   campaigns_by_transfer = false;
+  undecided_term = Term(0);
   election_timeout_min = options.election_timeout;
   timeout_shortened = conceded = false;
   role = Role::kLeader;
@@ -277,6 +329,9 @@ bool Raft::Core::MayTakePart() const { return !log.empty(); }
 // as up-to-date as receiver's log". A pre-vote asks whether that would be the answer.
 void Raft::Core::HandleVoteRequest(const Moment& moment, const Message& message,
                                    const VoteRequest& request) {
+  // The election that this server is syncing its vote for is not over. A response that waited for
+  // the disk would help to depose its winner.
+  if (request.pre && !HardStateIsDurable()) return;
   const bool vote_is_free = message.term > hard_state.term || hard_state.vote == NodeId(0) ||
                             hard_state.vote == message.from;
   const bool up_to_date =

@@ -123,6 +123,7 @@ void Invariants::CheckRole(const Raft::Core& core) {
   KONSUL_CHECK(core.role == Role::kFollower || core.role == Role::kPreCandidate ||
                    core.hard_state.vote == core.id,
                RoleName(core.role), " without its own vote");
+  KONSUL_CHECK(!core.IsUndecided() || core.leader == NodeId(0), "a leader in an undecided term");
 }
 
 void Invariants::CheckLeader(const Raft::Core& core) {

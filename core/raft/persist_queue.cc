@@ -12,6 +12,12 @@ void PersistQueue::HandOut(Instant now, std::optional<HardState> hard_state, Ind
   batches_.push_back({now, hard_state, last_index, last_term, last_index});
 }
 
+Instant PersistQueue::OldestAfter(Index index) const {
+  const auto found = std::partition_point(batches_.begin(), batches_.end(),
+                                          [&](const Batch& b) { return b.last_index <= index; });
+  return found == batches_.end() ? Instant::Never() : found->handed_out_at;
+}
+
 void PersistQueue::Truncate(Index from) {
   for (Batch& batch : batches_) batch.holds = std::min(batch.holds, from - 1);
 }

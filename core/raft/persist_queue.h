@@ -32,6 +32,8 @@ class PersistQueue {
 
   // When the oldest batch under way was handed out; Never() without one.
   Instant oldest() const { return empty() ? Instant::Never() : batches_.front().handed_out_at; }
+  // The same for the oldest batch with an entry after `index`. Only while this server leads.
+  Instant OldestAfter(Index index) const;
 
   // A batch is handed out; its last entry is at 0/0 when it has none.
   void HandOut(Instant now, std::optional<HardState> hard_state, Index last_index, Term last_term);

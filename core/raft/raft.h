@@ -48,7 +48,8 @@ struct Options {
   // What any two clocks may differ in speed from true time, in parts per million, for leases to be
   // safe. 1,000,000 or more: no leases.
   uint32_t clock_drift_max_ppm = 50'000;
-  // A leader whose log batch is not durable after this long steps down: its disk is stuck.
+  // A leader whose log batch is not durable after this long steps down, if the other voters sync
+  // much faster.
   Duration disk_stall_timeout = 1s;
   // How long a leader may hold back a message to combine it with a later one: a new commit index
   // waits for the next append, and a few entries for the reply to the append in flight. 0: never.

@@ -58,8 +58,12 @@ Ready Raft::Core::TakeReady(const Moment& moment) {
 }
 
 void Raft::Core::Persisted(const Moment& moment, Index last_index, Term last_term) {
+  const Instant began = writes.oldest();
   log.MarkDurable(writes.Persisted(last_index, last_term));
-  if (role == Role::kCandidate && HardStateIsDurable()) OwnVoteIsDurable(moment);
+  if (role == Role::kCandidate && HardStateIsDurable()) {
+    WaitForSlowVoters(moment.now, moment.now - began);
+    OwnVoteIsDurable(moment);
+  }
   if (role != Role::kLeader) return;
   AdvanceCommit(moment);
   // Leaving a joint configuration can complete a read's quorum, and no further reply may come.

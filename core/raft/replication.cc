@@ -219,6 +219,7 @@ void Raft::Core::AdvanceCommit(const Moment& moment) {
       commit < configurations.current_index() && configurations.current_index() <= reached;
   // A new leader may find the old one's joint configuration committed already.
   const bool first_of_term = log.TermAt(commit) != hard_state.term;
+  if (reached > log.durable()) NoteQuorumSync(moment.now);
   commit = reached;
   if (configuration_committed || first_of_term) ExpediteCommit(commit);
   if (options.batch_delay > Duration::zero()) {

@@ -26,11 +26,15 @@ Instant Monitor::StallDeadline() const {
   return writing() ? images_[1].started + options_.disk_stall_timeout : Instant::Never();
 }
 
-// A leader steps down without a quorum or with a stalled disk, unless it is alone.
+// A leader steps down without a quorum, or if its disk is stalled and four times slower than the
+// others that have committed without it.
 Instant Monitor::StepDownDeadline() const {
   if (reign_.followers.empty()) return Instant::Never();
   const Instant heard = QuorumValue(Instant::Never(), &Follower::heard);
-  return std::min(StallDeadline(),
+  const Instant slow = commit_ <= Durable()
+                           ? Instant::Never()
+                           : std::max(StallDeadline(), images_[1].started + 4 * reign_.sync_time);
+  return std::min(slow,
                   options_.check_quorum ? heard + options_.election_timeout : Instant::Never());
 }
 
@@ -94,6 +98,7 @@ void Monitor::Follow(Term term, NodeId leader) {
 
 void Monitor::HearLeader(Term term, NodeId leader) {
   Follow(term, leader);
+  undecided_.reset();
   leader_heard_ = now_;
   promised_until_ = now_ + std::min(options_.lease_promise, options_.election_timeout);
   RestoreTimeout();
@@ -127,6 +132,7 @@ void Monitor::Campaign(Role role, bool transfer) {
   votes_ = {};
   if (role == Role::kPreCandidate) votes_[kSelf] = true;
   if (role == Role::kCandidate) hard_ = {hard_.term + 1, kSelf};
+  if (role == Role::kCandidate) undecided_ = hard_.term;
   RestartTimer();
   retry_due_ = now_ + options_.heartbeat_interval;
   RequestVotes();
@@ -152,12 +158,14 @@ void Monitor::CountVotes() {
   if (role_ != Role::kPreCandidate && role_ != Role::kCandidate) return;
   const auto granted = [&](NodeId id) { return votes_.contains(id) && votes_.at(id); };
   if (!IsQuorum([&](NodeId id) { return granted(id) || !votes_.contains(id); })) {
+    if (role_ == Role::kCandidate) undecided_.reset();
     Follow(hard_.term, kNobody);
   } else if (IsQuorum(granted) && role_ == Role::kPreCandidate) {
     ShortenTimeout(options_.heartbeat_interval);
     Campaign(Role::kCandidate, /*transfer=*/false);
   } else if (IsQuorum(granted)) {
     role_ = Role::kLeader;
+    undecided_.reset();
     leader_ = kSelf;
     RestoreTimeout();
     reign_ = {.heartbeat_due = now_ + options_.heartbeat_interval};
@@ -198,6 +206,7 @@ void Monitor::OnVoteRequest(const raft::Message& message, const raft::VoteReques
   const auto [promise, stickiness] = Protections();
   const bool has_leader = leads() || (leader_ != kNobody && now_ < stickiness);
   if (!request.transfer && (now_ < promise || (options_.check_quorum && has_leader))) return;
+  if (request.pre && !VoteIsDurable()) return;
 
   const NodeId voted = message.term > hard_.term ? kNobody : hard_.vote;
   const auto needed =
@@ -223,6 +232,16 @@ void Monitor::OnVoteRequest(const raft::Message& message, const raft::VoteReques
 void Monitor::OnVoteReply(const raft::Message& message, const raft::VoteReply& reply) {
   const bool proposed = reply.pre && reply.granted;
   if (!proposed && message.term > hard_.term) Follow(message.term, kNobody);
+  // A late vote continues an election that has only timed out.
+  if (!reply.pre && reply.granted && role_ != Role::kCandidate && message.term == hard_.term &&
+      undecided_ == hard_.term) {
+    role_ = Role::kCandidate;
+    by_transfer_ = false;
+    votes_ = {{kSelf, true}, {message.from, true}};
+    RestartTimer();
+    retry_due_ = now_ + options_.heartbeat_interval;
+    RequestVotes();
+  }
   if (role_ == (reply.pre ? Role::kPreCandidate : Role::kCandidate) &&
       message.term == hard_.term + (proposed ? 1 : 0)) {
     votes_[message.from] |= reply.granted;

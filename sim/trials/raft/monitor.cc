@@ -92,6 +92,7 @@ void Monitor::Restart() {
   reign_ = {};
   news_ = {};
   lost_ = {};
+  undecided_.reset();
   started_ = now_;
   promised_until_ = now_ + std::min(options_.lease_promise, options_.election_timeout);
   RestoreTimeout();
@@ -133,7 +134,13 @@ void Monitor::FinishWrite() {
   images_.pop_front();
   core_->Persisted(Now(), images_.front().receipt.index, images_.front().receipt.term);
   if (leads()) AdvanceCommit();
-  if (role_ == raft::Role::kCandidate && VoteIsDurable()) votes_[kSelf] = true;
+  if (role_ != raft::Role::kCandidate || !VoteIsDurable()) return;
+  votes_[kSelf] = true;
+  // A candidate with a slow disk gives the voters twice its own time.
+  const Duration taken = now_ - images_.front().started;
+  if (taken <= options_.heartbeat_interval) return;
+  election_due_ =
+      std::max(election_due_, now_) + std::min(2 * taken, 5 * options_.disk_stall_timeout);
 }
 
 void Monitor::Compact(Index upto) {

@@ -151,6 +151,8 @@ class Monitor {
     Instant transfer_ends = Instant::Never();
     bool successor_told = false;
     bool lease_released = false;
+    Duration sync_time{};  // the longest recent commit without this server's disk
+    Instant sync_time_expires = Instant::Past();
   };
 
   // The largest value that a majority of each voter set has reached.
@@ -242,6 +244,7 @@ class Monitor {
   Duration timeout_{};
   bool shortened_ = false;
   bool conceded_ = false;
+  std::optional<Term> undecided_;  // of an own campaign
   bool by_transfer_ = false;
   std::map<NodeId, bool> votes_;
   Reign reign_;

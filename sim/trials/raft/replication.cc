@@ -124,6 +124,13 @@ void Monitor::AdmitMembers() {
 void Monitor::AdvanceCommit() {
   const Index stored = QuorumValue(Durable(), &Follower::match);
   if (stored <= commit_ || TermAt(stored) != hard_.term) return;
+  const auto waiting = std::find_if(images_.begin() + 1, images_.end(),
+                                    [&](const Image& at) { return at.receipt.index > commit_; });
+  if (stored > Durable() && waiting != images_.end() &&
+      (now_ - waiting->started >= reign_.sync_time || now_ >= reign_.sync_time_expires)) {
+    reign_.sync_time = now_ - waiting->started;
+    reign_.sync_time_expires = now_ + 10 * options_.disk_stall_timeout;
+  }
   commit_ = stored;
   if (log_.back()->configuration_index > commit_) return;
   raft::Configuration current = configuration();

@@ -73,6 +73,10 @@ std::unique_ptr<Raft> StateInspector::Copy(const Raft& raft) {
   return std::unique_ptr<Raft>(new Raft(std::make_unique<Raft::Core>(*raft.core_)));
 }
 
+Duration StateInspector::QuorumSyncTime(const Raft& leader) {
+  return leader.core_->leadership->quorum_sync_time;
+}
+
 void StateInspector::AddTo(RollingHash& hash, const Raft& raft) { AddTo(hash, *raft.core_); }
 
 void StateInspector::AddTo(RollingHash& hash, const Raft::Core& core) {
@@ -102,6 +106,7 @@ void StateInspector::AddTo(RollingHash& hash, const Raft::Core& core) {
   hash.Add(core.commit.value);
   hash.Add(core.applied.value);
   hash.Add(core.conceded ? 1 : 0);
+  hash.Add(core.IsUndecided() ? 1 : 0);
   hash.Add(core.campaigns_by_transfer ? 1 : 0);
   hash.Add(core.votes ? 1 + core.votes->size() : 0);
   if (core.votes) {

@@ -13,6 +13,7 @@ namespace konsul::raft {
 // Sees what is private; the friend of the classes that a core consists of.
 struct StateInspector {
   static std::unique_ptr<Raft> Copy(const Raft& raft);
+  static Duration QuorumSyncTime(const Raft& leader);
   // All that decides what the core does next, except for instants: two cores with the same
   // fingerprint behave alike as long as whoever drives them decides what time does.
   static void AddTo(RollingHash& hash, const Raft& raft);

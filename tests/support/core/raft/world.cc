@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/check.h"
 #include "core/base/hash.h"
+#include "tests/support/core/raft/state.h"
 
 namespace konsul::raft::testing {
 namespace {
@@ -243,9 +244,11 @@ void World::Tick(Server& server) {
   const auto oldest = std::find_if(server.writes.begin(), server.writes.end(),
                                    [](const Write& write) { return write.needs_persist; });
   if (oldest == server.writes.end() || server.raft->status().role != Role::kLeader) return;
-  const bool stuck =
-      server.clock.Local(cluster_.now) >= oldest->since + cluster_.options().disk_stall_timeout;
-  if (stuck && !server.raft->followers().empty()) {
+  const Status status = server.raft->status();
+  const Duration limit = std::max(cluster_.options().disk_stall_timeout,
+                                  4 * StateInspector::QuorumSyncTime(*server.raft));
+  const bool stuck = server.clock.Local(cluster_.now) >= oldest->since + limit;
+  if (stuck && status.commit > status.durable_index) {
     broken_ = absl::StrCat("server ", server.id.value, " leads with a stuck disk");
   }
 }
