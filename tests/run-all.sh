@@ -187,7 +187,7 @@ phase_netem() {
 
 phase_timing() {
   build_release
-  KONSUL_TIMING=1 jobs=1 ctests timing release -R '^cluster\.(cluster_api|leader_election|lock|membership|rolling_restart)$'
+  KONSUL_TIMING=1 jobs=1 ctests timing release -R '^cluster\.(cluster_api|leader_election|lock|lost_quorum|membership|rolling_restart)$'
 }
 
 phase_conformance() {

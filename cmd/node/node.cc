@@ -24,6 +24,7 @@
 #include "core/agent/remote_catalog.h"
 #include "core/agent/server_catalog.h"
 #include "core/api/node.h"
+#include "core/api/quorum.h"
 #include "core/base/status.h"
 #include "core/cluster/autopilot.h"
 #include "core/cluster/membership.h"
@@ -207,10 +208,12 @@ api::Endpoints InternalEndpoints() {
 }
 
 // Lets client agents and other datacenters move to a server that can serve their reads.
-http::Handler ReportingLag(const server::Server& server, http::Handler next) {
-  return [&server, next = std::move(next)](const http::Request& request) {
+http::Handler ReportingLag(const server::Server& server, const api::Quorum& quorum,
+                           http::Handler next) {
+  return [&server, &quorum, next = std::move(next)](const http::Request& request) {
     http::Response response = next(request);
-    if (request.path == forward::kLookPath && server.IsLagging())
+    const bool reports = request.path == forward::kLookPath || response.status == 500;
+    if (reports && (server.IsLagging() || quorum.IsBehind()))
       response.headers.Set(forward::kLaggingHeader, "true");
     return response;
   };
@@ -299,7 +302,8 @@ class ServerApi {
   const net_api::Routes routes_{node_, features::AllEndpoints()};
   const Descriptors descriptors_ = ShareOut(options_.descriptors, options_.max_agents);
   Frontend frontend_;
-  const http::Handler for_clients_ = ReportingLag(server_, frontend_.Logged());
+  const http::Handler for_clients_ =
+      ReportingLag(server_, node_.Get<api::Quorum>(), frontend_.Logged());
   const net_api::Router internal_{node_, InternalEndpoints()};
   http2::Server newcomers_, agents_;
 };
@@ -488,6 +492,7 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
   const api::TaskContext tasks{node, *server, watches, options.raft, options.reconnect_timeout};
   api::Runtimes runtimes(
       node, SettingsOf(node, options, {.store_bytes = [&] { return storage.TableBytes(); }}));
+  runtimes.Add<api::Quorum>(options.raft.election_timeout, [&] { return server->LatestContact(); });
   features::CreateRuntimes(runtimes);
   if (auto* tracer = node.Get<telemetry::Requests>().tracer) server->TraceWith(*tracer);
   agent::ServerCatalog catalog(node);

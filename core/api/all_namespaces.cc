@@ -13,6 +13,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/api/namespaces.h"
 #include "core/api/parameters.h"
+#include "core/api/quorum.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
 #include "core/state/meta.h"
@@ -114,6 +115,9 @@ Answer AnswerOrPoll(const Endpoint& endpoint, Node& root, const http::Request& r
                                                      : std::min(read.wait, Blocking::kLongestWait));
   }
   const bool waits = read.index > 0 && !polling->answer_now && root.env.clock.Now() < polling->end;
+  Quorum* const quorum =
+      waits && read.consistency != server::Consistency::kStale ? Quorum::Of(root) : nullptr;
+  if (quorum != nullptr) KONSUL_RETURN_IF_ERROR(quorum->Check());
   if (!waits || !unchanged) {
     uint64_t index = 0;
     KONSUL_ASSIGN_OR_RETURN(http::Response response, Concatenate(root, request, part, index));
@@ -121,6 +125,7 @@ Answer AnswerOrPoll(const Endpoint& endpoint, Node& root, const http::Request& r
   }
   polling->applied = applied;
   polling->wakes = std::make_unique<fiber::Continuation>(root.env.scheduler);
+  if (quorum != nullptr) polling->wakes->WaitIn(quorum->lost());
   polling->deadline = std::min(polling->end, root.env.After(kPollInterval));
   return http::Response{.parked = std::move(polling)};
 }

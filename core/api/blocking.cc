@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/api/node.h"
+#include "core/api/quorum.h"
 #include "core/base/check.h"
 #include "core/base/status.h"
 
@@ -55,8 +56,13 @@ absl::StatusOr<std::unique_ptr<FrozenTables>> Freeze(Node& node, const ReadOptio
   KONSUL_RETURN_IF_ERROR(node.long_reads.AwaitTurn());
   BlockingQuery* blocking = options.blocking;
   if (blocking != nullptr) blocking->Begin();
+  // A lock holder waits with a blocking query, and after an error retries with consistent reads.
+  const bool needs_quorum = options.consistency == Consistency::kConsistent ||
+                            (options.consistency == Consistency::kDefault && blocking != nullptr);
+  Quorum* const quorum = needs_quorum ? Quorum::Of(node) : nullptr;
   const auto barrier = [&](Consistency consistency) {
     meta.consistency = consistency;
+    if (quorum != nullptr) return quorum->Barrier(consistency, node.ReadDeadline());
     return node.consensus.ReadBarrier(consistency, node.ReadDeadline());
   };
   KONSUL_ASSIGN_OR_RETURN(server::ReadPoint point, barrier(options.consistency));
@@ -75,6 +81,7 @@ absl::StatusOr<std::unique_ptr<FrozenTables>> Freeze(Node& node, const ReadOptio
   if (found) meta.index = std::max(*index, Index(1));
   if (found && blocking != nullptr && blocking->Waits(meta.index)) {
     blocking->Watch(watches);
+    if (quorum != nullptr) blocking->continuation_->WaitIn(quorum->lost());
     return absl::AbortedError("the query has to wait");
   }
   if (blocking != nullptr) blocking->Begin();

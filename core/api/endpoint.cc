@@ -18,6 +18,7 @@
 #include "core/api/metering.h"
 #include "core/api/namespaces.h"
 #include "core/api/parameters.h"
+#include "core/api/quorum.h"
 #include "core/api/reply.h"
 #include "core/api/segments.h"
 #include "core/base/mutation.h"
@@ -103,11 +104,24 @@ Answer AnswerOrWait(const Endpoint& endpoint, Call& call, const ReadParameters& 
   return waits;
 }
 
+// Unless it is stale, an event stream neither begins nor goes on without a quorum.
+Answer HandleWithQuorum(const Endpoint& endpoint, Call& call) {
+  Answer answer = Handle(endpoint, call);
+  const bool waits = answer.ok() && answer->stream != nullptr &&
+                     answer->headers.Get("Content-Type") == "text/event-stream";
+  if (!waits || call.read.consistency == server::Consistency::kStale) return answer;
+  if (Quorum* const quorum = Quorum::Of(call.node)) {
+    KONSUL_RETURN_IF_ERROR(quorum->Check());
+    answer->stream = quorum->Guard(std::move(answer->stream));
+  }
+  return answer;
+}
+
 Answer Run(const Endpoint& endpoint, Call& call, bool deferred) {
   if (endpoint.reads == Reads::kNothing) return Handle(endpoint, call);
   if (endpoint.reads == Reads::kConsistency) {
     KONSUL_ASSIGN_OR_RETURN(call.read.consistency, ParseConsistency(call.request));
-    return Handle(endpoint, call);
+    return HandleWithQuorum(endpoint, call);
   }
   KONSUL_ASSIGN_OR_RETURN(const ReadParameters parameters, ParseRead(call.request));
   call.read.consistency = parameters.consistency;

@@ -30,6 +30,7 @@
 #include "core/raft/raft.h"
 #include "core/server/autopilot.h"
 #include "core/server/consensus.h"
+#include "core/server/contact.h"
 #include "core/server/observer.h"
 #include "core/server/operator.h"
 #include "core/server/snapshot_options.h"
@@ -84,7 +85,7 @@ class Server : public Consensus, public Operator, public TransportHandler {
   static std::unique_ptr<Server> Create(const env::Env& env, Options options, Storage storage);
 
   // Starts the server's fibers in `group`. The transport must be ready to send. Cancel and join the
-  // group before the server or the transport is destroyed.
+  // group before the server or the transport is destroyed. May suspend.
   virtual void Start(Transport& transport, fiber::Group& group) = 0;
 
   // Before Start. `tracer` outlives the server's fibers and all requests.
@@ -120,6 +121,7 @@ class Server : public Consensus, public Operator, public TransportHandler {
   virtual raft::Status raft_status() const = 0;
   // Whether a read has timed out waiting for the state, which is still older than that timeout.
   virtual bool IsLagging() const = 0;
+  virtual Contact LatestContact() = 0;
 
   // Where the gossip of the other members of the cluster is reached, of those that this server is
   // connected with.

@@ -57,6 +57,7 @@ class ServerImpl final : public Server {
   absl::StatusOr<Introduction> Handshake(const env::Endpoint& address, Instant deadline) override;
   raft::Status raft_status() const override { return driver_.raft().status(); }
   bool IsLagging() const override { return state_age_.complete_at() < not_ready_at_; }
+  Contact LatestContact() override;
   std::map<NodeId, env::Endpoint> GossipOfPeers() const override;
 
   absl::StatusOr<std::string> Execute(std::string command, Instant deadline) override;
@@ -192,6 +193,7 @@ class ServerImpl final : public Server {
   uint64_t next_read_context_ = 1;
   Instant leader_contact_ = Instant::Past();  // when it was heard from last
   StateAge state_age_;
+  StateAge apply_lag_;  // by when the leader's commit index arrived, not by when it was sent
   Instant not_ready_at_ = Instant::Past();
   bool forgetting_non_members_ = false;  // the fiber of ForgetNonMembers runs
   NodeId asked_;                         // the server that is being asked to make this one a member

@@ -189,6 +189,9 @@ void ServerImpl::OnRaftMessage(raft::Message message) {
   const NodeId from = message.from;
   if (const auto address = known_peers_.OnMessage(from, env_.clock.Now())) Dial(from, *address);
   const NodeId before = raft_status().leader;
+  if (const auto* append = std::get_if<raft::AppendRequest>(&message.body)) {
+    apply_lag_.Note({append->commit, env_.clock.Now()}, applier_.applied());
+  }
   if (traces_) traces_->Received(message);
   driver_.Step(std::move(message));
   if (from != raft_status().leader) return;

@@ -41,6 +41,14 @@ void ServerImpl::UpdateStateAge() {
   state_age_.Note(told, applier_.applied());
 }
 
+Contact ServerImpl::LatestContact() {
+  UpdateStateAge();
+  apply_lag_.Note({}, applier_.applied());
+  const bool leads = raft_status().role == raft::Role::kLeader;
+  return {leads ? env_.clock.Now() : std::max(leader_contact_, state_age_.complete_at()),
+          std::max(state_age_.complete_at(), apply_lag_.complete_at())};
+}
+
 absl::StatusOr<ReadPoint> ServerImpl::ReadBarrier(Consistency consistency, Instant deadline) {
   return trace::Within(tracer_, "raft.read_barrier", trace::Span::Kind::kInternal,
                        [&](TraceContext) { return AwaitReadable(consistency, deadline); });

@@ -21,6 +21,7 @@
 #include "core/server/consensus.h"
 #include "net/forward/forwarder.h"
 #include "net/forward/freshness.h"
+#include "net/forward/server_link.h"
 #include "net/forward/service_copy.h"
 #include "net/http/gzip.h"
 
@@ -100,7 +101,9 @@ struct Cache::Entry {
   Instant give_up;              // when there has to be one
   Instant confirmed;            // when the answer was last known to be the latest
   std::optional<Instant> lost;  // since then, no server has watched it
-  bool forgotten = false;       // no longer among the entries
+  // When waiting reads that are not stale fail, unless a server responds before.
+  Instant cut_off = Instant::Never();
+  bool forgotten = false;  // no longer among the entries
   size_t bytes = 0;
   Instant used;
   std::list<Entry*>::iterator place;
@@ -117,6 +120,7 @@ struct Cache::Visit : http::Parked {
   std::shared_ptr<http::Parked> passed;  // what `next_` left
   bool passes = false;                   // a server answers it
   bool waited = false;
+  bool stale = false;
   Duration age_max{};  // Freshness::age_max
   uint64_t index = 0;  // it waits for one beyond; 0: for any answer
   uint64_t went_back = 0;
@@ -148,11 +152,13 @@ http::Response Cache::Handle(const http::Request& request) {
     Entry& entry = *visit->entry;
     if (entry.answer && !Waits(*visit)) return Answer(request, *visit);
     if (!entry.answer && (entry.forgotten || entry.too_large)) break;
+    const Instant cut_off = visit->stale ? Instant::Never() : entry.cut_off;
+    if (env_.clock.Now() >= cut_off) return http::Response::Text(500, "No cluster leader");
     visit->waited = true;
     if (!visit->answer_now) {
       visit->wakes = std::make_unique<fiber::Continuation>(env_.scheduler);
       visit->wakes->WaitIn(entry.changed);
-      visit->deadline = entry.answer ? visit->until : Instant::Never();
+      visit->deadline = entry.answer ? std::min(visit->until, cut_off) : Instant::Never();
       http::Response waits;
       waits.parked = std::move(visit);
       return waits;
@@ -172,6 +178,7 @@ absl::StatusOr<std::shared_ptr<Cache::Visit>> Cache::Begin(const http::Request& 
     return visit;
   }
   visit->entry = EntryFor(request);
+  visit->stale = read->consistency == server::Consistency::kStale;
   visit->age_max = wanted.age_max;
   visit->went_back = visit->entry->went_back;
   if (read->index > 0) {
@@ -302,7 +309,10 @@ bool Cache::Fail(Entry& entry, absl::StatusOr<http::Response> answer) {
     // Until its connection ended, the server watched; one that answers with an error may have seen
     // nothing since its last good answer.
     const bool cut = absl::IsAborted(failure) || absl::IsUnavailable(failure);
-    if (!entry.lost) entry.lost = cut ? env_.clock.Now() : entry.confirmed;
+    if (entry.lost) return true;
+    entry.lost = cut ? env_.clock.Now() : entry.confirmed;
+    entry.cut_off = env_.After(kReconnectTime);
+    entry.changed.WakeAll();
   } else if (!entry.too_large) {
     if (absl::IsAborted(failure)) ++entry.losses;
     if (!answer.ok() && entry.losses <= kLossesMax && env_.clock.Now() < entry.give_up) return true;
@@ -364,6 +374,7 @@ bool Cache::Store(Entry& entry, http::Response answer) {
   entry.too_large = false;
   entry.confirmed = env_.clock.Now();
   entry.lost.reset();
+  entry.cut_off = Instant::Never();
   Resize(entry);
   if (changed) entry.changed.WakeAll();
   return changed;

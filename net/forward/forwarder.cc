@@ -39,6 +39,20 @@ bool IsLeaderless(const http::Response& answer) {
   return answer.status == 500 && answer.body == "No cluster leader";
 }
 
+// Whether another server may do better, and this one has done nothing.
+bool CannotServe(const http::Request& request, const http::Response& answer) {
+  const bool lags = answer.status == 500 && answer.headers.Has(kLaggingHeader);
+  return request.upload == nullptr && (IsLeaderless(answer) || (lags && OnlyReads(request)));
+}
+
+// The reads by which a lock holder learns that it is cut off (core/api/quorum.h).
+bool NeedsQuorum(const http::Request& request) {
+  const absl::StatusOr<api::ReadParameters> read = api::ParseRead(request);
+  if (request.method != "GET" || !read.ok()) return false;
+  return read->consistency == server::Consistency::kConsistent ||
+         (read->consistency == server::Consistency::kDefault && read->index > 0);
+}
+
 // The request's target, after `waited`. A blocking query waits elsewhere for the rest of its time
 // only; with `hurries` it is answered with what there is.
 std::string TargetOf(const http::Request& request, Duration waited, bool hurries) {
@@ -139,6 +153,8 @@ struct Forwarder::Forwarding : http::Parked {
   std::unique_ptr<http2::Call> call;                   // null: it waits for a server
   Instant began;
   Instant give_up;  // when there has to be a server
+  // What `connection` has responded, while the link looks for a better server.
+  std::optional<http::Response> refusal;
   int losses = 0;
   bool hurries = false;
 };
@@ -161,7 +177,7 @@ http::Response Forwarder::Handle(const http::Request& request) {
     if (std::optional<http::Response> answer = Advance(request, *state)) return *std::move(answer);
     const bool asked = state->call != nullptr;
     fiber::WaitList& news = asked ? state->call->changed() : link_.linked();
-    const Instant deadline = asked ? Instant::Never() : state->give_up;
+    const Instant deadline = asked ? Instant::Never() : GiveUpTime(request, *state);
     if (may_park) {
       state->wakes = std::make_unique<fiber::Continuation>(env_.scheduler);
       state->wakes->WaitIn(news);
@@ -174,13 +190,23 @@ http::Response Forwarder::Handle(const http::Request& request) {
   }
 }
 
+Instant Forwarder::GiveUpTime(const http::Request& request, const Forwarding& state) const {
+  if (state.refusal || !NeedsQuorum(request)) return state.give_up;
+  return std::min(state.give_up, std::max(link_.CutOffAt(), state.began + kReconnectTime / 5));
+}
+
 std::optional<http::Response> Forwarder::Advance(const http::Request& request, Forwarding& state) {
   while (true) {
+    if (state.refusal && (link_.current() == nullptr || link_.current() == state.connection)) {
+      return env_.clock.Now() < state.give_up ? std::nullopt : state.refusal;
+    }
+    if (state.refusal) state.give_up = env_.After(options_.patience);
+    state.refusal.reset();
     if (state.call == nullptr) {
       const absl::Status begun = Begin(request, state);
       if (!begun.ok()) return api::ErrorReply(begun);
       if (state.call == nullptr) {
-        if (env_.clock.Now() < state.give_up) return std::nullopt;
+        if (env_.clock.Now() < GiveUpTime(request, state)) return std::nullopt;
         return api::ErrorReply(link_.Unreachable());
       }
     }
@@ -188,11 +214,14 @@ std::optional<http::Response> Forwarder::Advance(const http::Request& request, F
     if (status.ok()) {
       const std::shared_ptr<ServerLink::Connection> connection = state.connection;
       std::optional<http::Response> answer = AnswerOf(state);
-      const bool elsewhere = link_.current() != nullptr && link_.current() != connection;
-      if (!answer || !IsLeaderless(*answer) || !elsewhere || request.upload != nullptr) {
-        return answer;
-      }
+      if (!answer || !CannotServe(request, *answer)) return answer;
+      link_.Doubt(connection);
+      // A read that was waiting is not interrupted if a better server is found at once.
+      const bool was_waiting = NeedsQuorum(request) && env_.clock.Now() > state.began + 1s;
+      state.give_up = env_.After(was_waiting ? kReconnectTime : Duration::zero());
+      state.refusal = std::move(answer);
       state.call.reset();
+      state.connection = connection;
       continue;
     }
     const bool untouched = absl::IsUnavailable(status);

@@ -44,6 +44,8 @@ class Forwarder {
 
   // Goes on as far as possible. Nothing: it has to wait, for `state.call` or for a server.
   std::optional<http::Response> Advance(const http::Request& request, Forwarding& state);
+  // When a request that has no server fails.
+  Instant GiveUpTime(const http::Request& request, const Forwarding& state) const;
   // Sends the request to the current server. OK also when there is none at the moment.
   absl::Status Begin(const http::Request& request, Forwarding& state);
   // Nothing while too little of it has come.

@@ -58,6 +58,15 @@ int64_t ServerLink::LargeSize() const {
   return members > kSmallPoolMax ? static_cast<int64_t>(members) : 0;
 }
 
+Duration ServerLink::Silence() const {
+  return std::min(options_.limits.silence * slowdown(), kServerSilenceMax);
+}
+
+Instant ServerLink::CutOffAt() const {
+  if (heard_ == Instant::Past()) return Instant::Never();
+  return heard_ + Silence() + kReconnectTime + LargeSize() * kSpreadPerMember;
+}
+
 void ServerLink::Run() {
   env::Backoff backoff(options_.pause_min, options_.pause_max);
   while (!env_.scheduler.cancelled()) {
@@ -92,6 +101,7 @@ void ServerLink::Stay() {
   env::Backoff backoff(options_.look, options_.look_max);
   while (current() != nullptr && !env_.scheduler.cancelled()) {
     const std::shared_ptr<Connection> connection = current_;
+    if (std::exchange(doubted_, false)) looks = std::max(looks, 1);
     // A large datacenter relies on gossip for later changes.
     if (!options_.open && (std::exchange(first, false) || LargeSize() == 0))
       AskForServers(*connection);
@@ -103,7 +113,9 @@ void ServerLink::Stay() {
     if (led && connection->tunnel.server.cluster == ClusterId()) return GiveUp(connection);
     if (looks <= 2) backoff.Reset();
     const Duration pause = looks == 1 ? options_.second_look : backoff.Next() * slowdown();
-    if (lost_.Wait(std::min(draw, env_.After(env::Jitter(pause, random_)))).ok()) return;
+    if (doubted_) continue;
+    const bool woken = lost_.Wait(std::min(draw, env_.After(env::Jitter(pause, random_)))).ok();
+    if (woken && !doubted_) return;
     if (env_.clock.Now() >= draw) return DrawAgain();
   }
 }
@@ -160,8 +172,16 @@ absl::Status ServerLink::Unreachable() const {
 
 void ServerLink::GiveUp(const std::shared_ptr<Connection>& connection) {
   if (connection != current_) return;
+  heard_ = current_->client.heard();
   current_->client.Drain();
   current_.reset();
+  lost_.WakeAll();
+}
+
+void ServerLink::Doubt(const std::shared_ptr<Connection>& connection) {
+  if (connection != current_ || env_.clock.Now() < next_doubt_) return;
+  next_doubt_ = env_.After(options_.look * slowdown());
+  doubted_ = true;
   lost_.WakeAll();
 }
 
@@ -184,7 +204,8 @@ std::vector<env::Endpoint> ServerLink::Shuffled() {
 
 bool ServerLink::Connect() {
   std::shared_ptr<Connection> stranger;
-  const std::vector<env::Endpoint> places = Shuffled();
+  std::vector<env::Endpoint> places = Shuffled();
+  if (std::erase(places, lost_server_) > 0) places.push_back(lost_server_);
   for (const env::Endpoint& server : places) {
     absl::StatusOr<std::shared_ptr<Connection>> connection = Dial(server);
     if (connection.ok() && IsOfCluster(**connection)) {
@@ -234,7 +255,7 @@ absl::StatusOr<std::shared_ptr<ServerLink::Connection>> ServerLink::Dial(
   }
   http2::Limits limits = options_.limits;
   limits.ping *= slowdown();
-  limits.silence *= slowdown();
+  limits.silence = Silence();
   auto connection = std::make_shared<Connection>(env_, *std::move(tunnel), limits);
   connections_.push_back(connection);
   fibers_.Spawn("server link", [this, connection] { Serve(connection); });
@@ -249,6 +270,7 @@ void ServerLink::Take(std::shared_ptr<Connection> connection) {
   current_ = std::move(connection);
   const ClusterId cluster = current_->tunnel.server.cluster;
   if (cluster != ClusterId()) cluster_ = cluster;
+  doubted_ = false;
   failure_ = absl::OkStatus();
   told_.clear();
   linked_.WakeAll();
@@ -260,6 +282,8 @@ void ServerLink::Serve(const std::shared_ptr<Connection>& connection) {
   if (env_.scheduler.cancelled() || connection != current_) return;
   env_.logger.Info(Subsystem(options_), "the connection to a server ended",
                    {{"server", connection->tunnel.server.name}, {"reason", status.message()}});
+  heard_ = connection->client.heard();
+  lost_server_ = connection->tunnel.connection->peer();
   current_.reset();
   lost_.WakeAll();
 }

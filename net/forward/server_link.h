@@ -28,6 +28,12 @@ inline constexpr char kEpochHeader[] = "Konsul-Credentials";
 inline constexpr char kLaggingHeader[] = "Konsul-Lagging";
 // How many times longer an agent of a large pool may stay silent.
 inline constexpr int kLargePoolSlowdown = 3;
+// A waiting read fails within 5 s of the last contact with a server: the silence after which a
+// connection counts as dead, and then the time to connect to another server.
+inline constexpr Duration kServerSilence = 3500ms;
+inline constexpr Duration kReconnectTime = 1250ms;
+// With any timing, it fails well within the default lock delay of 15 s.
+inline constexpr Duration kServerSilenceMax = 10s;
 
 // Keeps a connection to one of the servers, chosen by lot, so that the agents of a cluster spread
 // over its servers. When it ends, or its server has lost the others, another server takes its
@@ -91,6 +97,11 @@ class ServerLink {
   std::shared_ptr<Connection> current();
   // New requests go elsewhere; for when this connection has refused one.
   void GiveUp(const std::shared_ptr<Connection>& connection);
+  // The server has failed a read because it is cut off or lags: looks for a better one at once.
+  void Doubt(const std::shared_ptr<Connection>& connection);
+  // While there is no connection: from when on the servers count as unreachable for waiting reads.
+  // Never before the first connection.
+  Instant CutOffAt() const;
   // Closes the connections to servers whose CA is no longer trusted, with their requests.
   void CloseDistrusted();
   // Asks the current server, for which it waits if there is none. Errors as http2::Client::Do;
@@ -118,6 +129,7 @@ class ServerLink {
   // The members of a large pool; 0 in a small one.
   int64_t LargeSize() const;
   int slowdown() const { return LargeSize() == 0 ? 1 : kLargePoolSlowdown; }
+  Duration Silence() const;
   // All addresses, in an order left to chance.
   std::vector<env::Endpoint> Shuffled();
   // False when no server can be reached.
@@ -144,6 +156,7 @@ class ServerLink {
   const Options options_;
   const Places places_;
   std::vector<env::Endpoint> known_;
+  env::Endpoint lost_server_;  // the last one whose connection ended; it is tried last
   std::string restored_;
   uint64_t credentials_epoch_ = 0;
   ClusterId cluster_;  // of the latest server that belonged to one
@@ -152,6 +165,9 @@ class ServerLink {
   std::vector<std::shared_ptr<Connection>>
       connections_;  // that have not ended, the current one included
   bool down_ = false;
+  Instant heard_ = Instant::Past();  // last, on the connections that were current before
+  bool doubted_ = false;
+  Instant next_doubt_ = Instant::Past();
   Instant connecting_ = Instant::Never();  // since when
   absl::Status failure_;
   std::set<std::string> told_;  // failures that the log has, since there was a connection

@@ -35,7 +35,7 @@ constexpr absl::string_view kPong = R"({"type":"pong"})";  // also serves as a h
 constexpr websocket::Limits kLimits;
 constexpr Duration kInitTimeout = 10s;
 constexpr Duration kWait = 300s;  // of a blocking query
-// While servers fail, a subscription retries for this long.
+// While servers fail, a stale subscription retries for this long.
 constexpr Duration kRetryInterval = 1s;
 constexpr Duration kRetryTimeout = 30s;
 
@@ -277,7 +277,10 @@ absl::StatusOr<std::string> Session::Follow(absl::string_view id, const graphql:
       } else {
         follower.Fail();
         if (!give_up) give_up = env_.After(kRetryTimeout);
-        const bool transient = known && absl::IsUnavailable(loader.first().status());
+        // An election causes no error, so the client has to learn of one unless it accepts old
+        // data.
+        const bool transient =
+            known && loader.first_is_stale() && absl::IsUnavailable(loader.first().status());
         if (!transient || env_.clock.Now() > *give_up) return ErrorMessage(id, result);
       }
     }

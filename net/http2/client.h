@@ -84,6 +84,7 @@ class Client final : private Session::Events {
   void Close() { session_.Close(); }
   // Whether new requests may begin here.
   bool open() const { return session_.open(); }
+  Instant heard() const { return session_.heard(); }
   // Requests under way.
   size_t size() const { return session_.size(); }
 

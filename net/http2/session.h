@@ -94,6 +94,8 @@ class Session {
   // InvalidArgument when it does not speak HTTP/2, ResourceExhausted when it went beyond a limit.
   // All exchanges are over then.
   absl::Status Run();
+  // When the peer last sent anything.
+  Instant heard() const { return heard_; }
   // Run, one read at a time, for a server's connections that hold no fiber while they are idle.
   // Call it when the stream is readable or due() has come. It waits for bytes only with `wait`, and
   // until due(). Returns whether any arrived; an error ends the session, as in Run.

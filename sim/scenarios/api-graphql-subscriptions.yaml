@@ -153,13 +153,18 @@ spec:
       close w$(i)
     end
 
-    # A subscription survives a short outage, and ends after 30 s of errors.
+    # An outage ends a subscription within 5 s. A stale one ends only after 30 s of errors.
     on a1
     connect {}
-    subscribe s | $(watch)
+    subscribe d | $(watch)
+    next d | {"key": {"text": "two"}}
+    subscribe s | subscription {key(key: "a", consistency: STALE) {text}}
     next s | {"key": {"text": "two"}}
     kill n1
-    sleep 12s
+    receive w 5s
+      ~ . "id":"d","type":"error".*No server of the cluster
+      !~ . "id":"s"
+    sleep 7s
     start n1
     ready
     PUT /v1/kv/a three

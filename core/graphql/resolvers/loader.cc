@@ -92,6 +92,7 @@ graphql::Resolved Loader::Send(http::Request request) {
     ++budget_.requests;
     // An idle subscription must hold no reply memory.
     if (index_ == 0) KONSUL_RETURN_IF_ERROR(memory_.Add(key.size()));
+    if (responses_.empty()) first_is_stale_ = request.HasQuery("stale");
     uint64_t index = 0;
     found = responses_.emplace(key, Exchange(std::move(request), index)).first;
     if (responses_.size() == 1) first_ = index;
