@@ -33,6 +33,20 @@ void KnownPeers::AddIntroduced(NodeId id, const env::Endpoint& address, bool dia
   ForgetStrangers();
 }
 
+std::optional<KnownPeers::Holder> KnownPeers::Claim(NodeId id, const std::string& address,
+                                                    uint64_t instance, bool connected,
+                                                    Instant now) {
+  const auto it = known_.find(id);
+  if (it == known_.end()) return std::nullopt;
+  Known& known = it->second;
+  const std::pair claimant(address, instance);
+  if (!connected || known.process.first.empty()) known.process = claimant;
+  if (known.process == claimant) return std::nullopt;
+  if (known.rival != claimant) known.rival_since = now;
+  known.rival = claimant;
+  return Holder{known.process.first, now - known.rival_since};
+}
+
 void KnownPeers::NoteGossip(NodeId id, uint16_t port) {
   const auto it = known_.find(id);
   if (it != known_.end()) it->second.gossip_port = port;

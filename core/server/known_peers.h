@@ -12,6 +12,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/base/ids.h"
@@ -48,6 +49,14 @@ class KnownPeers {
   // `id` has introduced itself and is at `address`. Unless `dialled`, it is dialled only when it
   // sends a message.
   void AddIntroduced(NodeId id, const env::Endpoint& address, bool dialled, Instant now);
+  // Records which process speaks for `id`: the one at `address` that drew `instance`. While
+  // another one is `connected`, that one keeps its place, and the result says who it is.
+  struct Holder {
+    std::string address;
+    Duration disputed_for;  // by this process
+  };
+  std::optional<Holder> Claim(NodeId id, const std::string& address, uint64_t instance,
+                              bool connected, Instant now);
   // A message from `id` came. Returns the address if it has to be dialled from now on.
   std::optional<env::Endpoint> OnMessage(NodeId id, Instant now);
   // Where `id` was last, by what it said or by the configuration; nothing when it is not known.
@@ -67,6 +76,8 @@ class KnownPeers {
     uint16_t gossip_port = 0;
     std::optional<uint64_t> level;
     bool read_replica = false;
+    std::pair<std::string, uint64_t> process, rival;  // address and instance
+    Instant rival_since;
     bool dialled = false;
     bool member = false;
     bool removed = false;

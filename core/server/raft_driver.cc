@@ -41,12 +41,19 @@ raft::Moment RaftDriver::Now() { return MomentOf(env_, random_); }
 
 // A follower's only deadline is its election timeout.
 Instant RaftDriver::NextDeadline() const {
-  const bool has_only_begun = raft_.status().last_index <= Index(1);
+  const raft::Status status = raft_.status();
+  if (abstains_ && status.role != raft::Role::kLeader) return Instant::Never();
+  const bool has_only_begun = status.last_index <= Index(1);
   return elections_held_ && has_only_begun ? Instant::Never() : raft_.NextDeadline();
 }
 
 void RaftDriver::AllowElections() {
   elections_held_ = false;
+  WakeIfNeeded();
+}
+
+void RaftDriver::Abstain(bool abstains) {
+  abstains_ = abstains;
   WakeIfNeeded();
 }
 

@@ -34,6 +34,8 @@ class RaftDriver {
   // entry. To be called before Run.
   void HoldElections() { elections_held_ = true; }
   void AllowElections();
+  // While set, this server does not campaign, whatever its log holds.
+  void Abstain(bool abstains);
   void Step(raft::Message message);
   absl::StatusOr<raft::Raft::Proposed> Propose(raft::Payload payload);
   absl::Status ReadIndex(uint64_t context);
@@ -81,6 +83,7 @@ class RaftDriver {
   Observer* observer_;
   raft::Raft raft_;
   bool elections_held_ = false;
+  bool abstains_ = false;
   bool leader_differs_ = false;  // from leader_, after the last input
   NodeId leader_;                // as last seen, to notice changes
   Term last_candidacy_;          // the last term that this server was a candidate in

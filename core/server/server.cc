@@ -52,6 +52,7 @@ ServerImpl::ServerImpl(const env::Env& env, Options options, Storage storage)
 void ServerImpl::Start(Transport& transport, fiber::Group& group) {
   transport_ = &transport;
   group_ = &group;
+  LoadFence();
   const auto run = [this, &group](absl::string_view name, auto body) {
     group.Spawn(name, [this, body] {
       const absl::Status status = body();
@@ -163,7 +164,7 @@ void ServerImpl::ConfigurationChanged() {
   const raft::Configuration& configuration = driver_.raft().configuration();
   if (!configuration.empty()) options_.cluster = configuration.cluster;
   for (const raft::Member& member : configuration.Members()) {
-    if (member.id == options_.id) continue;
+    if (member.id == options_.id || fence_ == Fence::kCopy) continue;
     const absl::StatusOr<env::Endpoint> address = env::Endpoint::Parse(member.address);
     if (!address.ok()) continue;
     known_peers_.AddMember(member.id, *address, env_.clock.Now());
@@ -171,7 +172,7 @@ void ServerImpl::ConfigurationChanged() {
   }
   known_peers_.SetConfiguration(configuration, env_.clock.Now());
   ForgetNonMembers();
-  if (WasRemoved() && !leaving_) {
+  if (WasRemoved() && !leaving_ && fence_ == Fence::kNone) {
     env_.logger.Warn("server",
                      absl::StrCat("this server was removed from the cluster; ", kComeBack));
   }

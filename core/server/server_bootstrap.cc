@@ -62,6 +62,7 @@ absl::Status ServerImpl::RunBootstrap() {
     for (int round = 0; !IsInCluster() || (IsClusterNew() && !all_have_bootstrapped); ++round) {
       const bool log = IsToBeLogged(round);
       if (driver_.raft().configuration().empty()) view_.ForgetSilent(env_.clock.Now());
+      if (fence_ == Fence::kCopy) return absl::OkStatus();
       KONSUL_RETURN_IF_ERROR(AskKnownServers(round));
       if (options_.bootstrap_expect > 0) KONSUL_RETURN_IF_ERROR(BootstrapTogether());
       all_have_bootstrapped =
@@ -183,14 +184,16 @@ absl::Status ServerImpl::RunSearch() {
   env::Backoff backoff(kSearchPauseMin, kSearchPauseMax);
   Instant report_at = env_.After(kNoLeaderDelay);
   while (true) {
+    KONSUL_RETURN_IF_ERROR(CheckOwnAddress());
     KONSUL_RETURN_IF_ERROR(env_.Sleep(backoff.Next()));
-    if (raft_status().leader != NodeId() || IsClusterNew()) {
+    const bool takes_part = fence_ == Fence::kNone && !rollback_.active();
+    if ((raft_status().leader != NodeId() && takes_part) || IsClusterNew()) {
       report_at = env_.After(kNoLeaderDelay);
     } else if (env_.clock.Now() >= report_at) {
       env_.logger.Warn("server", absl::StrCat("no cluster leader: ", WhyNoLeader()));
       report_at = env_.After(kNoLeaderInterval);
     }
-    if (MissesMembers() && !IsClusterNew()) {
+    if (MissesMembers() && !IsClusterNew() && fence_ != Fence::kCopy) {
       KONSUL_RETURN_IF_ERROR(AskForMembers());
     } else {
       backoff.Reset();
@@ -198,8 +201,28 @@ absl::Status ServerImpl::RunSearch() {
   }
 }
 
+// If this server still runs at the address in the log, this process is a copy: see OnRefusal.
+// Otherwise it has moved, or a copy had taken its place while it was down.
+absl::Status ServerImpl::CheckOwnAddress() {
+  if (!HasMoved() || fence_ != Fence::kNone) return absl::OkStatus();
+  const auto listed =
+      env::Endpoint::Parse(driver_.raft().configuration().Find(options_.id)->address);
+  absl::Status status;
+  if (listed.ok()) status = IntroduceAt(*listed, env_.After(kAskTimeout)).status();
+  if (has_updated_address_ && KnowsLeader() && !absl::IsCancelled(status)) {
+    status = AddServer({options_.id, options_.name, options_.address.ToString()},
+                       env_.After(kJoinTimeout));
+  }
+  return absl::IsCancelled(status) ? status : absl::OkStatus();
+}
+
 std::string ServerImpl::WhyNoLeader() const {
-  if (WasRemoved()) return absl::StrCat("this server was removed from the cluster; ", kComeBack);
+  if (WasRemoved() || fence_ != Fence::kNone) return WhyFenced();
+  if (rollback_.active()) {
+    return "this server's disk has gone back to an older state, so it does not vote until it has "
+           "caught up with a leader or reaches all other voters. If one is lost for good, see "
+           "`konsul recover -h`";
+  }
   const raft::Configuration& configuration = driver_.raft().configuration();
   for (const auto* voters : {&configuration.voters, &configuration.outgoing}) {
     std::vector<std::string> missing;
@@ -254,7 +277,8 @@ absl::Status ServerImpl::RunAddressUpdate() {
   const std::string mine = options_.address.ToString();
   while (true) {
     const raft::Member* self = driver_.raft().configuration().Find(options_.id);
-    if (self == nullptr || self->address == mine) return absl::OkStatus();
+    has_updated_address_ = self == nullptr || self->address == mine || fence_ != Fence::kNone;
+    if (has_updated_address_) return absl::OkStatus();
     const absl::Status status =
         AddServer({options_.id, options_.name, mine}, env_.After(kJoinTimeout));
     if (absl::IsCancelled(status)) return status;

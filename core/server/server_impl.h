@@ -5,6 +5,7 @@
 //   server_reads.cc      read barriers
 //   server_peers.cc      what other servers say
 //   server_bootstrap.cc  the way into a cluster
+//   server_fences.cc     copies, removed servers and disk rollbacks
 //   server_operator.cc   what operators ask
 //   server_levels.cc     feature levels
 //   server_digests.cc    comparison of state digests
@@ -31,6 +32,7 @@
 #include "core/server/membership_driver.h"
 #include "core/server/raft_driver.h"
 #include "core/server/read_batcher.h"
+#include "core/server/rollback.h"
 #include "core/server/server.h"
 #include "core/server/snapshot_installer.h"
 #include "core/server/snapshot_sender.h"
@@ -84,6 +86,9 @@ class ServerImpl final : public Server {
 
   Introduction Introduce() const override;
   absl::Status OnIntroduction(const Introduction& peer) override;
+  void OnRefusal(const env::Endpoint& address, const absl::Status& status) override;
+  Index Applied() const override { return storage_.state.applied(); }
+  absl::Status OnPing(NodeId peer, Index applied) override;
   bool IsMember(NodeId peer, const std::string& host) const override;
   bool IsLeaving() const override { return leaving_; }
   void OnRaftMessage(raft::Message message) override;
@@ -135,10 +140,24 @@ class ServerImpl final : public Server {
   absl::Status BootstrapTogether();
   absl::Status RunAddressUpdate();
   absl::Status RunSearch();
+  absl::Status CheckOwnAddress();
   bool MissesMembers() const;
   std::string WhyNoLeader() const;
   absl::Status AskForMembers();
   absl::Status RunClusterUpdate();
+
+  // server_fences.cc. A fenced server ignores Raft, and serves only stale reads.
+  enum class Fence : uint8_t { kNone, kCopy, kRemoved };
+  // Whether its own log lists this server at another address.
+  bool HasMoved() const;
+  absl::Status CheckClaim(const Introduction& peer);
+  std::string FenceFile(Fence fence) const;
+  std::string WhyFenced() const;
+  void LoadFence();  // suspends
+  void RaiseFence(Fence fence, bool store);
+  absl::Status CheckFence() const;
+  void CheckRollback(const Introduction& peer);
+  void EndRollback(bool has_leader);
 
   // server_levels.cc
   absl::Status RunLevelUpdate();
@@ -178,6 +197,9 @@ class ServerImpl final : public Server {
   KnownPeers known_peers_;
   DiskReserve disk_reserve_;
   RaftDriver driver_;
+  Rollback rollback_{driver_.raft()};
+  const uint64_t instance_ = env_.random.Fork("instance").Next();
+  Fence fence_ = Fence::kNone;
   LogWriter log_writer_;
   Applier applier_;
   ReadBatcher consistent_reads_;
@@ -192,17 +214,19 @@ class ServerImpl final : public Server {
   std::map<uint64_t, PendingRead*> pending_reads_;
   uint64_t next_read_context_ = 1;
   Instant leader_contact_ = Instant::Past();  // when it was heard from last
+  Instant led_at_ = Instant::Past();          // as last seen by LatestContact
   StateAge state_age_;
   StateAge apply_lag_;  // by when the leader's commit index arrived, not by when it was sent
   Instant not_ready_at_ = Instant::Past();
   bool forgetting_non_members_ = false;  // the fiber of ForgetNonMembers runs
   NodeId asked_;                         // the server that is being asked to make this one a member
   ClusterId stored_cluster_;             // in the node file
-  ClusterId found_cluster_;      // that was found at another server, before this one has any
-  std::string search_refusal_;   // the one that was logged last, of RunSearch
-  bool removed_ = false;         // others say that this server was removed
-  bool stopped_voting_ = false;  // by GiveUpSpareVote
-  bool leaving_ = false;         // at its own wish
+  ClusterId found_cluster_;           // that was found at another server, before this one has any
+  std::string search_refusal_;        // the one that was logged last, of RunSearch
+  bool removed_ = false;              // others say that this server was removed
+  bool has_updated_address_ = false;  // RunAddressUpdate has ended
+  bool stopped_voting_ = false;       // by GiveUpSpareVote
+  bool leaving_ = false;              // at its own wish
   // This server is in a configuration that stays uncommitted, so maybe no other server has it.
   bool membership_in_doubt_ = false;
   CommitTimer commit_timer_;

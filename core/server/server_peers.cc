@@ -16,7 +16,7 @@ constexpr Duration kRefusalPause = 10s;  // between two log lines about refused 
 
 std::string ServerImpl::LeaderAddress() const {
   const raft::Member* leader = driver_.raft().configuration().Find(raft_status().leader);
-  return leader == nullptr ? "" : leader->address;
+  return leader == nullptr || fence_ != Fence::kNone ? "" : leader->address;
 }
 
 std::vector<std::string> ServerImpl::PeerAddresses() const {
@@ -46,7 +46,10 @@ Introduction ServerImpl::Introduce() const {
                       storage_.state.digest(),
                       digests_.IsVerified(env_.clock.Now()),
                       options_.read_replica,
-                      raft_status().last_term};
+                      raft_status().last_term,
+                      raft_status().term,
+                      instance_,
+                      rollback_.Witnessed()};
 }
 
 std::map<NodeId, env::Endpoint> ServerImpl::GossipOfPeers() const {
@@ -73,7 +76,7 @@ absl::Status ServerImpl::CheckPeer(const Introduction& peer) const {
     return absl::StrCat("server \"", name, "\" (", ToHex(id.value), ")");
   };
   if (peer.id == options_.id && peer.address != options_.address.ToString()) {
-    return absl::FailedPreconditionError(
+    return absl::AlreadyExistsError(
         absl::StrCat("two servers have the id ", ToHex(peer.id.value), ", at ", peer.address,
                      " and ", options_.address.ToString(), ": was a data directory copied?"));
   }
@@ -109,8 +112,8 @@ absl::Status ServerImpl::CheckPeer(const Introduction& peer) const {
 absl::StatusOr<Introduction> ServerImpl::IntroduceAt(const env::Endpoint& address,
                                                      Instant deadline) {
   absl::StatusOr<Introduction> peer = transport_->Introduce(address, deadline);
-  if (!absl::IsNotFound(peer.status())) return peer;
-  removed_ = true;
+  if (!absl::IsNotFound(peer.status()) && !absl::IsAlreadyExists(peer.status())) return peer;
+  removed_ |= absl::IsNotFound(peer.status());
   return absl::FailedPreconditionError(peer.status().message());
 }
 
@@ -136,8 +139,10 @@ bool ServerImpl::KnowsOfUs(const Introduction& peer) const {
 
 absl::Status ServerImpl::OnIntroduction(const Introduction& peer) {
   KONSUL_RETURN_IF_ERROR(CheckPeer(peer));
+  KONSUL_RETURN_IF_ERROR(CheckClaim(peer));
   if (IsClusterNew() && KnowsOfUs(peer)) view_.Add(peer, env_.clock.Now());
   NotePeer(peer);
+  CheckRollback(peer);
   return absl::OkStatus();
 }
 
@@ -185,6 +190,7 @@ void ServerImpl::ForgetNonMembers() {
 
 void ServerImpl::OnRaftMessage(raft::Message message) {
   if (!failure_.ok() || stopped_voting_ || IsOutdated(message.from)) return;
+  if (fence_ != Fence::kNone || !rollback_.Admits(message)) return;
   if (Refuses(driver_.raft().Check(message), message.from)) return;
   const NodeId from = message.from;
   if (const auto address = known_peers_.OnMessage(from, env_.clock.Now())) Dial(from, *address);
@@ -193,8 +199,10 @@ void ServerImpl::OnRaftMessage(raft::Message message) {
     apply_lag_.Note({append->commit, env_.clock.Now()}, applier_.applied());
   }
   if (traces_) traces_->Received(message);
+  rollback_.NoteMessage(message);
   driver_.Step(std::move(message));
   if (from != raft_status().leader) return;
+  EndRollback(/*has_leader=*/true);
   // Judge the old leader's silence now, before the new leader's contact replaces it.
   if (before != from) LeaderChanged(before);
   leader_contact_ = env_.clock.Now();
@@ -218,6 +226,7 @@ void ServerImpl::OnPeerLost(NodeId peer, bool closed) { driver_.PeerUnreachable(
 absl::StatusOr<SnapshotChunkReply> ServerImpl::OnSnapshotChunk(SnapshotChunk chunk,
                                                                Instant deadline) {
   KONSUL_RETURN_IF_ERROR(failure_);
+  KONSUL_RETURN_IF_ERROR(CheckFence());
   const absl::Status checked =
       driver_.raft().CheckSnapshot(chunk.from, chunk.term, chunk.meta.point);
   if (Refuses(checked, chunk.from)) return checked;

@@ -32,7 +32,8 @@ Duration ServerImpl::LastContact() const {
 
 // Who may not campaign, a learner for instance, keeps to a leader that is long gone.
 bool ServerImpl::KnowsLeader() const {
-  return raft_status().leader != NodeId() && LastContact() < 2 * options_.raft.election_timeout;
+  return fence_ == Fence::kNone && raft_status().leader != NodeId() &&
+         LastContact() < 2 * options_.raft.election_timeout;
 }
 
 void ServerImpl::UpdateStateAge() {
@@ -44,8 +45,9 @@ void ServerImpl::UpdateStateAge() {
 Contact ServerImpl::LatestContact() {
   UpdateStateAge();
   apply_lag_.Note({}, applier_.applied());
-  const bool leads = raft_status().role == raft::Role::kLeader;
-  return {leads ? env_.clock.Now() : std::max(leader_contact_, state_age_.complete_at()),
+  const bool leads = raft_status().role == raft::Role::kLeader && fence_ == Fence::kNone;
+  if (leads) led_at_ = env_.clock.Now();
+  return {std::max(leader_contact_, led_at_),
           std::max(state_age_.complete_at(), apply_lag_.complete_at())};
 }
 
@@ -132,6 +134,7 @@ void ServerImpl::FinishRead(uint64_t context, absl::StatusOr<Index> result) {
 
 absl::StatusOr<ReadIndexReply> ServerImpl::OnReadIndex(ReadIndexRequest request, Instant deadline) {
   KONSUL_RETURN_IF_ERROR(failure_);
+  KONSUL_RETURN_IF_ERROR(CheckFence());
   if (request.lease) {
     if (const absl::StatusOr<Index> index = driver_.LeaseRead(); index.ok()) {
       driver_.ExpediteCommit(*index);

@@ -26,6 +26,7 @@ absl::Status CheckSize(const std::string& command) {
 }  // namespace
 
 absl::StatusOr<NodeId> ServerImpl::AwaitLeader(Instant deadline) {
+  KONSUL_RETURN_IF_ERROR(CheckFence());
   const absl::Status status =
       driver_.AwaitLeaderOtherThan(NodeId(), std::min(deadline, env_.After(kLeaderHold)));
   if (absl::IsDeadlineExceeded(status)) return absl::UnavailableError("No cluster leader");
@@ -65,6 +66,7 @@ absl::StatusOr<ExecuteReply> ServerImpl::Forward(NodeId leader, const std::strin
 absl::StatusOr<raft::Raft::Proposed> ServerImpl::Propose(const std::string& command) {
   // Also what a follower forwards whose version knows another limit.
   KONSUL_RETURN_IF_ERROR(CheckSize(command));
+  KONSUL_RETURN_IF_ERROR(CheckFence());
   if (raft_status().role == raft::Role::kLeader) {
     KONSUL_RETURN_IF_ERROR(disk_reserve_.CheckWrite(
         command.size(), [&] { return storage_.state.AddsNothing(command); }));

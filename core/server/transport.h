@@ -20,6 +20,13 @@
 
 namespace konsul::server {
 
+// What a server has certainly had on its disk. Neither number goes down unless the disk does.
+struct Reached {
+  NodeId id;
+  Term term = {};
+  Index committed = {};
+};
+
 // Who a server says it is, on every connection, both ways. Servers of different clusters or
 // datacenters refuse each other; a server that is not bootstrapped yet (cluster 0) talks to all.
 struct Introduction {
@@ -44,6 +51,10 @@ struct Introduction {
   bool verified = false;  // a majority of the voters had the same state when it last compared
   bool read_replica = false;
   Term last_term = {};  // of its last log entry; 0 from a version that does not send it
+  // An older version sends none of the following.
+  Term term = {};
+  uint64_t instance = 0;              // drawn at each start, so that a copy has another one
+  std::vector<Reached> reached = {};  // by the other members, as far as the sender has seen
 };
 
 // A command for the leader to replicate, and its result once applied there.
@@ -105,6 +116,11 @@ class TransportHandler {
   virtual Introduction Introduce() const = 0;
   // An introduction arrived. An error refuses the connection, and the peer is told the text.
   virtual absl::Status OnIntroduction(const Introduction& peer) = 0;
+  // The server at `address` has not accepted the introduction of this one.
+  virtual void OnRefusal(const env::Endpoint& /*address*/, const absl::Status& /*status*/) {}
+  // Pings carry the sender's applied index. An error ends the connection.
+  virtual Index Applied() const { return {}; }
+  virtual absl::Status OnPing(NodeId /*peer*/, Index /*applied*/) { return absl::OkStatus(); }
   // Whether a connection is that of a member, as far as this server knows: by who is there or,
   // before that was said (0), by the host from which it comes. Members have places of their own.
   virtual bool IsMember(NodeId peer, const std::string& host) const = 0;

@@ -48,8 +48,8 @@ struct BodyEncoder {
     return {wire::Body::ErrorReply,
             wire::CreateErrorReply(fbb, static_cast<int>(m.code()), text).Union()};
   }
-  Encoded operator()(const Ping&) const {
-    return {wire::Body::Ping, wire::CreatePing(fbb).Union()};
+  Encoded operator()(const Ping& m) const {
+    return {wire::Body::Ping, wire::CreatePing(fbb, m.applied.value).Union()};
   }
   Encoded operator()(const Pong&) const {
     return {wire::Body::Pong, wire::CreatePong(fbb).Union()};
@@ -123,7 +123,7 @@ absl::StatusOr<Body> DecodeBody(const wire::Envelope& m) {
     case wire::Body::ErrorReply:
       return Body(std::in_place_type<absl::Status>, DecodeError(*m.body_as_ErrorReply()));
     case wire::Body::Ping:
-      return Body(Ping{});
+      return Body(Ping{Index(m.body_as_Ping()->applied())});
     case wire::Body::Pong:
       return Body(Pong{});
     case wire::Body::AdminRequest:

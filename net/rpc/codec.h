@@ -47,7 +47,9 @@ inline constexpr size_t kNonceBytes = 16;
 inline constexpr size_t kProofBytes = 32;
 
 // Goes out on a link now and then; answered by a Pong at once.
-struct Ping {};
+struct Ping {
+  Index applied = {};  // by the sender; 0 from an older version
+};
 struct Pong {};
 
 // A Status travels as the message ErrorReply; it is never OK here.

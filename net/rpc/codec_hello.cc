@@ -34,11 +34,17 @@ Offset<wire::Introduction> EncodeHello(FlatBufferBuilder& fbb, const Hello& hell
   const auto members = fbb.CreateVector(view);
   const auto datacenter = fbb.CreateString(m.datacenter);
   const auto proof = EncodeBytes(fbb, hello.proof);
+  std::vector<Offset<wire::Reached>> reached;
+  for (const server::Reached& each : m.reached) {
+    reached.push_back(
+        wire::CreateReached(fbb, each.id.value, each.term.value, each.committed.value));
+  }
+  const auto others = reached.empty() ? 0 : fbb.CreateVector(reached);
   return wire::CreateIntroduction(
       fbb, kProtocol, m.id.value, m.cluster.value, name, address, members, m.bootstrap_expect,
       static_cast<uint8_t>(hello.purpose), m.log_end.value, datacenter, hello.to.value, 0, proof,
       m.gossip_port, kProtocolMax, m.level_max, m.applied.value, m.digest.hi, m.digest.lo,
-      m.verified, m.read_replica, m.last_term.value);
+      m.verified, m.read_replica, m.last_term.value, m.term.value, m.instance, others);
 }
 
 Offset<wire::Introduction> EncodeChallenge(FlatBufferBuilder& fbb, const Challenge& challenge) {
@@ -90,6 +96,14 @@ absl::StatusOr<Body> DecodeIntroduction(const wire::Introduction& m) {
   hello.introduction.verified = m.verified();
   hello.introduction.read_replica = m.read_replica();
   hello.introduction.last_term = Term(m.last_term());
+  hello.introduction.term = Term(m.term());
+  hello.introduction.instance = m.instance();
+  if (m.reached() != nullptr) {
+    for (const wire::Reached* each : *m.reached()) {
+      hello.introduction.reached.push_back(
+          {NodeId(each->id()), Term(each->term()), Index(each->committed())});
+    }
+  }
   if (m.view() != nullptr) {
     for (const wire::Member* member : *m.view()) {
       hello.introduction.view.push_back(DecodeMember(*member));

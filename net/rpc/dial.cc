@@ -37,12 +37,12 @@ absl::StatusOr<Dialer::Introduced> Dialer::Introduce(const env::Endpoint& addres
                                                      NodeId id, Instant deadline) {
   KONSUL_ASSIGN_OR_RETURN(std::unique_ptr<Connection> connection,
                           DialServer(env_, address, options_, deadline));
-  KONSUL_ASSIGN_OR_RETURN(
-      server::Introduction peer,
-      IntroduceTo(
-          *connection, [this] { return handler_.Introduce(); }, purpose, id, options_.join_secret,
-          env_.secrets, std::min(deadline, env_.After(options_.introduction))));
-  return Introduced{std::move(connection), std::move(peer)};
+  absl::StatusOr<server::Introduction> peer = IntroduceTo(
+      *connection, [this] { return handler_.Introduce(); }, purpose, id, options_.join_secret,
+      env_.secrets, std::min(deadline, env_.After(options_.introduction)));
+  if (peer.ok()) return Introduced{std::move(connection), *std::move(peer)};
+  handler_.OnRefusal(address, peer.status());
+  return peer.status();
 }
 
 absl::StatusOr<std::unique_ptr<Connection>> Dialer::Dial(NodeId id, const env::Endpoint& address,

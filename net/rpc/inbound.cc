@@ -58,9 +58,9 @@ absl::Status Inbound::OnLinkMessage(Envelope envelope, fiber::Group& requests) {
   }
   // When there is no room for a reply, the peer reads nothing: its link will break, or its request
   // time out.
-  if (std::holds_alternative<Ping>(envelope.body)) {
+  if (const auto* ping = std::get_if<Ping>(&envelope.body)) {
     (void)connection_.Send({.body = Pong{}});
-    return absl::OkStatus();
+    return handler_.OnPing(peer_, ping->applied);
   }
   const size_t bytes = CommandBytes(envelope);
   if (requests.size() >= kRequestsMax || request_bytes_ + bytes > kRequestBytesMax) {

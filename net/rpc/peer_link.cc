@@ -14,7 +14,8 @@ namespace {
 // The peer refuses this server, or is another one than expected. Only an operator can change that.
 bool IsRefusal(const absl::Status& status) {
   return absl::IsFailedPrecondition(status) || absl::IsInvalidArgument(status) ||
-         absl::IsNotFound(status) || absl::IsPermissionDenied(status);
+         absl::IsNotFound(status) || absl::IsPermissionDenied(status) ||
+         absl::IsAlreadyExists(status);
 }
 
 }  // namespace
@@ -143,7 +144,7 @@ absl::Status PeerLink::ReceiveReplies(Connection& connection) {
 }
 
 void PeerLink::SendPings(Connection& connection) {
-  while (env_.Sleep(options_.ping).ok()) (void)connection.Send({.body = Ping{}});
+  while (env_.Sleep(options_.ping).ok()) (void)connection.Send({.body = Ping{handler_.Applied()}});
 }
 
 void PeerLink::Abandon(const absl::Status& status) {

@@ -176,7 +176,9 @@ void Founding(Episode& e) {
     // The view repeats the first entry, even for a founder that has moved.
     Introduction moved = Founder(2, count);
     moved.address = MemberOf(9).address;
+    rig.peers[2].connected = false;
     if (restarted) greet(moved);
+    rig.peers[2].connected = true;
     e.Equal(server.Introduce().view, first.voters, "announced first configuration");
     if (obstacle != 6) {
       rig.peers[2].connected = false;

@@ -106,6 +106,14 @@ void Dialling(Episode& e) {
   }
 }
 
+// While a member is connected, no other process may speak for it.
+void ExpectCopiesRefused(Episode& e, server::Server& server, const Introduction& original) {
+  Introduction elsewhere = original, same_address = original;
+  elsewhere.address = MemberOf(15).address;
+  ++same_address.instance;
+  e.Equal(server.OnIntroduction(e.Pick({elsewhere, same_address})), Code::kUnavailable, "copy");
+}
+
 void Handshaking(Episode& e) {
   Rig rig(e, false);
   rig.machine.feature_level = rig.options.level_max = e.Draw(0, 2);
@@ -131,11 +139,15 @@ void Handshaking(Episode& e) {
     said.gossip_port = e.Pick<uint16_t>({0, 8301});
     const bool conflicts = defect <= 1 || (n == 1 ? defect == 4 || defect == 5 : defect == 2);
     const bool old = said.level_max < rig.machine.feature_level;
-    const Code code = conflicts ? Code::kFailedPrecondition
-                      : n == 5  ? Code::kNotFound
-                      : old     ? Code::kFailedPrecondition
-                                : Code::kOk;
+    const Code code = n == 1 && (defect == 4 || defect == 5) ? Code::kAlreadyExists
+                      : conflicts || (old && n != 5)         ? Code::kFailedPrecondition
+                      : n == 5                               ? Code::kNotFound
+                                                             : Code::kOk;
+    peer.connected = false;  // it may have moved
     e.Equal(server.OnIntroduction(said), code, "handshake");
+    peer.connected = true;
+    if (code == Code::kOk && whereabouts[std::min<size_t>(n, 4) - 1].id == said.id && n > 1)
+      ExpectCopiesRefused(e, server, said);
     const bool noted = code == Code::kOk && n > 1 && defect != 4, member = n <= 4;
     if (noted && member) {
       whereabouts[n - 1].address = said.address;

@@ -1,0 +1,106 @@
+#include "core/server/rollback.h"
+
+#include <algorithm>
+#include <variant>
+
+namespace konsul::server {
+
+void Rollback::Note(const Reached& peer) {
+  if (!witnessed_.contains(peer.id) && !raft_.configuration().IsMember(peer.id)) return;
+  Reached& known = witnessed_.try_emplace(peer.id, peer).first->second;
+  known.term = std::max(known.term, peer.term);
+  known.committed = std::max(known.committed, peer.committed);
+}
+
+// A server reveals a term, and acknowledges entries, only once they are durable. Entries that are
+// not committed may still be replaced.
+void Rollback::NoteMessage(const raft::Message& message) {
+  const auto* reply = std::get_if<raft::AppendReply>(&message.body);
+  // A pre-vote carries a term that has not begun.
+  if (reply == nullptr && !std::holds_alternative<raft::AppendRequest>(message.body)) return;
+  const raft::Status status = raft_.status();
+  if (message.term != status.term) return;
+  Reached reached{message.from, message.term};
+  if (reply != nullptr && reply->success && status.role == raft::Role::kLeader) {
+    reached.committed = std::min(reply->match_or_rejected, status.commit);
+  }
+  Note(reached);
+}
+
+std::vector<Reached> Rollback::Witnessed() const {
+  std::vector<Reached> all;
+  for (const auto& [id, reached] : witnessed_) {
+    if (raft_.configuration().IsMember(id)) all.push_back(reached);
+  }
+  return all;
+}
+
+std::optional<Reached> Rollback::OnIntroduction(const Introduction& peer) {
+  const raft::Configuration& configuration = raft_.configuration();
+  const auto is_gone = [&](const auto& each) { return !configuration.IsMember(each.first); };
+  std::erase_if(witnessed_, is_gone);
+  std::erase_if(heard_, is_gone);
+  Note({.id = peer.id, .committed = peer.applied});
+  // A peer that knows other members has a configuration in which these voters may not be all.
+  const bool same_members = std::ranges::all_of(
+      peer.view, [&](const raft::Member& member) { return configuration.IsMember(member.id); });
+  if (same_members && peer.term != Term(0)) {
+    Heard& heard = heard_.try_emplace(peer.id, Heard{peer.term, {}}).first->second;
+    heard.log = {peer.last_term, peer.log_end};
+  } else {
+    heard_.erase(peer.id);
+  }
+  const raft::Status status = raft_.status();
+  const auto known = std::ranges::find(peer.reached, status.id, &Reached::id);
+  // A server without a log does not vote in any case.
+  if (known == peer.reached.end() || status.last_index == Index(0)) return std::nullopt;
+  if (known->term <= status.term && known->committed <= status.last_index) return std::nullopt;
+  needed_ = std::max(needed_.value_or(Index()), known->committed);
+  return *known;
+}
+
+std::optional<Rollback::Heard> Rollback::OfAllVoters() const {
+  Heard all{};
+  for (const raft::Member& voter : raft_.configuration().EitherVoters()) {
+    if (voter.id == raft_.status().id) continue;
+    const auto heard = heard_.find(voter.id);
+    if (heard == heard_.end()) return std::nullopt;
+    all.first_term = std::max(all.first_term, heard->second.first_term);
+    all.log = std::max(all.log, heard->second.log);
+  }
+  return all;
+}
+
+bool Rollback::Admits(const raft::Message& message) const {
+  const auto* request = std::get_if<raft::VoteRequest>(&message.body);
+  if (request == nullptr) {
+    return !active() || std::holds_alternative<raft::AppendRequest>(message.body) ||
+           std::holds_alternative<raft::AppendReply>(message.body);
+  }
+  if (!request->pre && message.term <= spent_) return false;
+  if (!active()) return true;
+  const std::optional<Heard> all = OfAllVoters();
+  return all && Position(request->last_term, request->last_index) >= all->log &&
+         (request->pre || message.term > all->first_term);
+}
+
+bool Rollback::TryRejoin(bool has_leader) {
+  if (!needed_) return false;
+  const raft::Status status = raft_.status();
+  // The first commit index only: under load, a slow server never has the latest one.
+  const Index commit = raft_.commit_news().index;
+  if (has_leader && !knows_commit_ && commit != Index(0)) {
+    knows_commit_ = true;
+    needed_ = std::max(*needed_, commit);
+  }
+  const bool follows_leader = knows_commit_ && status.durable_index >= *needed_;
+  const std::optional<Heard> all = OfAllVoters();
+  const bool has_most = all && Position(status.last_term, status.durable_index) >= all->log;
+  if (!follows_leader && !has_most) return false;
+  spent_ = std::max(status.term, all ? all->first_term : Term());
+  needed_.reset();
+  knows_commit_ = false;
+  return true;
+}
+
+}  // namespace konsul::server
