@@ -82,12 +82,18 @@ absl::StatusOr<std::unique_ptr<gossip::Driver>> MakeDriver(const env::Env& env,
   driver_options.datacenter = options.datacenter;
   driver_options.key = options.gossip_key;
   driver_options.others = servers;
+  driver_options.checks_name = true;
+  if (servers == nullptr) {
+    for (const env::Endpoint& each : options.retry_join)
+      absl::StrAppend(&driver_options.joins, each.ToString(), ",");
+  }
   // The leader removes them from the catalog before they are forgotten.
   driver_options.protocol.reap_failed = options.reconnect_timeout + 1min;
   // Simulated pools are small, and would never pause.
   if (env.scheduler.buggify() != nullptr) driver_options.protocol.members_per_turn = 3;
   auto driver = std::make_unique<gossip::Driver>(env, driver_options, std::move(self), nullptr);
   KONSUL_RETURN_IF_ERROR(driver->LoadKeys());
+  driver->LoadPeers();
   return driver;
 }
 

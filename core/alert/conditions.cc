@@ -12,6 +12,7 @@
 #include "core/browse/summaries.h"
 #include "core/catalog/history.h"
 #include "core/catalog/instances.h"
+#include "core/gossip/pool.h"
 #include "core/record/text.h"
 #include "core/state/keys.h"
 #include "core/state/rows.h"
@@ -112,7 +113,20 @@ absl::Status MeasureQuotas(const state::ReadTxn& tables, const std::string& name
   return absl::OkStatus();
 }
 
+// As anomalies, because a server of version 1.0 would not apply a rule with a new type.
+void MeasureDuplicates(const api::Node& node, Measurements& out) {
+  if (node.pool == nullptr) return;
+  for (const auto& [name, each] : node.pool->duplicates) {
+    if (node.env.clock.Now() > each.reported + gossip::Duplicate::kLifetime) continue;
+    out.push_back({Type::kAnomaly, "duplicate of node " + name, 2,
+                   absl::StrCat("Node ", name, " at ", each.member.host, " has a duplicate at ",
+                                each.duplicate.host, ", such as a cloned machine. Stop that one, ",
+                                "or start it with an empty data directory and another name")});
+  }
+}
+
 absl::Status MeasureCluster(api::Node& node, Measurements& out) {
+  MeasureDuplicates(node, out);
   for (const api::Reading& each : ReadingsOf(node)) {
     if (each.name == "konsul_replication_lag_seconds") {
       const std::string flow =

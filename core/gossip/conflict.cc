@@ -38,12 +38,16 @@ void Gossip::Core::AskRival(const News& rival) {
   next_conflict = now + kTellPause;
   conflict =
       NameConflict{rival.profile, rival.incarnation, next_seq++, now + options.probe_timeout * 2};
-  Send(rival.profile->address, Ping{conflict->seq, rival.name});
+  const Ping ping{conflict->seq, rival.name};
+  Send(rival.profile->address, ping);
+  // One lost datagram must not let a copy take the name.
+  if (withholds) out.stream_ping = {rival.profile->address, ping, conflict->ends};
 }
 
 void Gossip::Core::RivalAnswered() {
   const NameConflict settled = *std::exchange(conflict, std::nullopt);
-  if (SeniorityOf(*self) < SeniorityOf(*settled.rival) || mutation::On(Mutation::kNameForBoth)) {
+  const bool is_senior = !withholds && SeniorityOf(*self) < SeniorityOf(*settled.rival);
+  if (is_senior || mutation::On(Mutation::kNameForBoth)) {
     Announce(settled.incarnation);
   } else {
     GiveUpName(settled);
@@ -51,25 +55,37 @@ void Gossip::Core::RivalAnswered() {
 }
 
 void Gossip::Core::GiveUpName(const NameConflict& lost) {
-  // Where this node was known under the name, it makes room for the other.
-  Broadcast(NewsOf(own->member, State::kLeft, self->name));
+  // Where this node was known under the name, it makes room for the other. Said by a copy, that
+  // would deregister the original and end its sessions.
+  const bool same_id = lost.rival->id == self->id;
+  if (!same_id) Broadcast(NewsOf(own->member, State::kLeft, self->name));
+  is_copy = same_id && withholds && has_moved;
   probe.reset();
   // From now on nobody tells this node of refutations.
   for (Entry* entry : order) {
     if (entry->suspicion) SetState(*entry, State::kAlive, Event::Kind::kRefuted);
   }
   // The rival goes on above what this node has said of itself, which is therefore old news.
-  own->member = {lost.rival, State::kAlive, std::max(lost.incarnation, incarnation + 1), now};
+  const uint64_t above_own = withholds ? 0 : incarnation + 1;
+  own->member = {lost.rival, State::kAlive, std::max(lost.incarnation, above_own), now};
   Emit(Event::Kind::kNameTaken, own->member);
   own = nullptr;
   exchange_due = now + options.reconnect_interval;
 }
 
+void Gossip::Core::EndWithholding() {
+  if (!withholds || !is_member() || conflict) return;
+  withholds = false;
+  Announce(0);
+}
+
 void Gossip::Core::ReclaimName() {
+  if (is_copy) return;
   Entry* entry = Find(self->name);
   if (entry == nullptr) entry = Insert(self->name, self);
   if (entry == nullptr) return;
   own = entry;
+  withholds = false;
   own->member.profile = self;
   SetState(*own, State::kAlive, Event::Kind::kNameRegained);
   Announce(own->member.incarnation);

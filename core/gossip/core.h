@@ -139,6 +139,7 @@ struct Gossip::Core {
   void RivalAnswered();
   void GiveUpName(const NameConflict& lost);
   void ReclaimName();
+  void EndWithholding();
 
   // ---- exchange.cc
   uint64_t MarkOf(const Member& member) const;
@@ -219,6 +220,9 @@ struct Gossip::Core {
 
   std::optional<NameConflict> conflict;
   Instant next_conflict = Instant::Past();
+  bool withholds = false;  // see Gossip::Withhold
+  bool has_moved = false;
+  bool is_copy = false;  // it never takes the name, not even while its original is down
 
   bool leaving = false;
   Instant leave_ends;

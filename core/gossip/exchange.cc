@@ -31,7 +31,7 @@ std::vector<News> Gossip::Core::StateBeyond(Instant time, const std::vector<uint
   state.reserve(entries.size() - std::min(entries.size(), marks.size()));
   const auto add = [&](const Entry& entry) {
     const Member& member = entry.member;
-    if (known.contains(MarkOf(member))) return;
+    if (known.contains(MarkOf(member)) || (withholds && IsOwnName(member.profile->name))) return;
     const std::string& from = entry.suspicion ? entry.suspicion->accusers.front() : self->name;
     News& news = state.emplace_back(NewsOf(member, member.state, from));
     news.profile = member.profile;

@@ -212,6 +212,18 @@ void Gossip::Merge(Instant now, std::vector<News> state, const Pause& pause) {
   core_->Merge(state, pause);
 }
 
+void Gossip::Withhold(bool has_moved) {
+  core_->withholds = true;
+  core_->has_moved = has_moved;
+  core_->broadcasts = {};
+}
+bool Gossip::withholds() const { return core_->withholds; }
+bool Gossip::Claim(Instant now) {
+  core_->Advance(now);
+  core_->EndWithholding();
+  return !core_->conflict.has_value();
+}
+
 absl::Status Gossip::Update(Instant now, Profile profile) {
   const Profile& self = *core_->self;
   if (profile.name != self.name || profile.id != self.id) {
@@ -276,7 +288,8 @@ std::optional<Member> Gossip::name_taken_by() const {
   return Find(core_->self->name);
 }
 bool Gossip::name_is_disputed() const {
-  return core_->own == nullptr || core_->conflict.has_value();
+  const bool may_be_copy = core_->withholds && core_->has_moved && self().role == kClientRole;
+  return core_->own == nullptr || core_->conflict.has_value() || may_be_copy;
 }
 std::optional<Member> Gossip::Find(absl::string_view name) const {
   const Entry* entry = core_->Find(name);

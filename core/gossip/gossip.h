@@ -59,6 +59,15 @@ class Gossip {
                                 const Pause& pause = nullptr) const;
   void Merge(Instant now, std::vector<News> state, const Pause& pause = nullptr);
 
+  // Before any input: this node says nothing of itself until Claim. Others cannot tell a copy from
+  // a member that has moved, so the copy has to find out first. `has_moved`: its data directory was
+  // last used at another address.
+  void Withhold(bool has_moved);
+  bool withholds() const;
+  // After merging another member's state. Ends Withhold, unless another node has the name. Returns
+  // false while that node is being asked whether it is there.
+  bool Claim(Instant now);
+
   // This node has other tags, another address or role from now on. InvalidArgument when the profile
   // exceeds a limit, or has another name or id.
   absl::Status Update(Instant now, Profile profile);
@@ -83,7 +92,8 @@ class Gossip {
   const Profile& self() const;
   // The node that has this node's name, while it is another one.
   std::optional<Member> name_taken_by() const;
-  // Whether there is one, or one is being asked whether it is there.
+  // Whether there is one, or one is being asked whether it is there, or this client agent has moved
+  // and could not look for one yet.
   bool name_is_disputed() const;
   // nullopt when it is not known. This node is a member, too.
   std::optional<Member> Find(absl::string_view name) const;

@@ -143,7 +143,7 @@ void Gossip::Core::Announce(uint64_t above) {
 }
 
 void Gossip::Core::Broadcast(News news) {
-  if (own == nullptr || (quiet && !IsOwnName(news.name))) return;
+  if (own == nullptr || (IsOwnName(news.name) ? withholds : quiet)) return;
   if (broadcasts.empty()) gossip_due = now + Spread(options.gossip_interval);
   broadcasts.Add(std::move(news));
   if (broadcasts.size() <= options.news_max) return;

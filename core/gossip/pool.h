@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -58,6 +59,14 @@ struct Traffic {
   Histogram exchange_time;
 };
 
+// A running node that has the name of a member, and stays out of the pool for that reason.
+struct Duplicate {
+  static constexpr Duration kLifetime = 45s;  // after its last report
+  static constexpr size_t kCountMax = 64;
+  env::Endpoint member, duplicate;
+  Instant reported;
+};
+
 // Owned by the composition root. Fibers of the node's scheduler only; what suspends says so.
 class Pool {
  public:
@@ -85,6 +94,8 @@ class Pool {
   // Refuses every KeyRequest, so that a key which is being retired cannot fetch its successor.
   bool keys_locked = false;
   Traffic traffic;
+  // By name. Only servers and the member itself learn of them. May hold expired ones.
+  std::map<std::string, Duplicate> duplicates;
 };
 
 }  // namespace konsul::gossip

@@ -15,6 +15,12 @@ namespace {
 constexpr Duration kAcceptPause = 100ms;  // when the process is out of descriptors
 constexpr Duration kNotePause = 10s;      // between two log lines about what cannot be read
 
+// News with this incarnation reports that its sender is a duplicate. Older versions take it for
+// outdated, because real incarnations begin at 1.
+constexpr uint64_t kDuplicateIncarnation = 0;
+constexpr Duration kDuplicateInterval = 10s;
+constexpr Duration kClaimPause = 20ms;
+
 std::vector<std::string> KeysOf(const DriverOptions& options) {
   if (options.key.empty()) return {};
   return {options.key};
@@ -64,6 +70,7 @@ void Driver::Run(const Ports& ports) {
       // More timers are due than one call handles.
       if (now >= gossip_.NextDeadline() && !env_.scheduler.YieldInBackground().ok()) return;
     }
+    if (options_.checks_name && Now() >= report_due_) ReportDuplicate(*ports.packets);
     if (gossip_.HasReady()) {
       Dispatch(gossip_.TakeReady(), *ports.packets, fibers);
       continue;
@@ -125,8 +132,12 @@ void Driver::Note(const Event& event) {
       break;
     case Event::Kind::kNameTaken:
       env_.logger.Error("gossip",
-                        "another node has the name of this one, which is no member until the name "
-                        "is free: give one of them another name",
+                        profile.id == gossip_.self().id
+                            ? "another node runs with the name and ID of this one, which stays out "
+                              "of the pool: was a data directory copied? Start the copy with an "
+                              "empty data directory and another name"
+                            : "another node has the name of this one, which is no member until the "
+                              "name is free: give one of them another name",
                         fields);
       break;
     case Event::Kind::kSuspected:
@@ -148,6 +159,44 @@ void Driver::NoteUnreadable(const env::Endpoint& from, const absl::Status& statu
                    absl::StrCat("cannot read what ", from.ToString(), " says: ", status.message()));
 }
 
+// ---- Duplicates.
+
+void Driver::ReportDuplicate(env::DatagramSocket& socket) {
+  const std::optional<Member> holder = gossip_.name_taken_by();
+  if (!holder || holder->state != State::kAlive) return;
+  report_due_ = Now() + kDuplicateInterval;
+  const News report{.name = gossip_.self().name,
+                    .holder = HolderOf(gossip_.self().id),
+                    .incarnation = kDuplicateIncarnation,
+                    .from = "",
+                    .profile = std::make_shared<const Profile>(gossip_.self())};
+  const auto send = [&](const Member& to) {
+    if (IsUp(to.state))
+      (void)socket.Send(to.profile->address, keyring_.Seal(Encode(Packet{{}, {report}})));
+  };
+  send(*holder);
+  gossip_.ForEachServer(send);
+}
+
+void Driver::NoteDuplicate(const Profile& duplicate) {
+  const std::optional<Member> member = gossip_.Find(duplicate.name);
+  if (!member || !IsUp(member->state) || member->profile->address == duplicate.address) return;
+  std::erase_if(duplicates, [&](const auto& each) {
+    return Now() > each.second.reported + Duplicate::kLifetime;
+  });
+  const std::string& name = member->profile->name;
+  const bool is_new = !duplicates.contains(name);
+  if (is_new && duplicates.size() >= Duplicate::kCountMax) return;
+  duplicates[name] = {member->profile->address, duplicate.address, Now()};
+  if (!is_new) return;
+  env_.logger.Error("gossip",
+                    "another node runs with the name of a member, and stays out of the pool: stop "
+                    "it, or start it with an empty data directory and another name",
+                    {{"member", name},
+                     {"address", member->profile->address.ToString()},
+                     {"duplicate", duplicate.address.ToString()}});
+}
+
 // ---- Datagrams.
 
 void Driver::ReceivePackets(env::DatagramSocket& socket) {
@@ -165,6 +214,11 @@ absl::Status Driver::HandlePacket(env::Datagram datagram) {
   KONSUL_ASSIGN_OR_RETURN(const std::string opened, keyring_.Open(datagram.data));
   KONSUL_ASSIGN_OR_RETURN(Packet packet, Decode(opened));
   KONSUL_RETURN_IF_ERROR(CheckPool(packet.news));
+  if (options_.checks_name && packet.news.size() == 1 && packet.news[0].profile != nullptr &&
+      packet.news[0].incarnation == kDuplicateIncarnation) {
+    NoteDuplicate(*packet.news[0].profile);
+    return absl::OkStatus();
+  }
   if (auto* ping = std::get_if<Ping>(&packet.body); ping != nullptr && options_.pings_by_id) {
     const std::string& self = gossip_.self().name;
     ping->name = ping->name == PingName(self) ? self : "";
@@ -268,6 +322,10 @@ absl::Status Driver::Converse(Link& link) {
   if (const absl::Status status = CheckState(state); !status.ok()) {
     return link.Send(Refusal{std::string(status.message())});
   }
+  if (gossip_.withholds()) {
+    Merge(std::exchange(state, {}), cluster);
+    gossip_.Claim(Now());
+  }
   const absl::Status sent = link.SendState(gossip_.StateBeyond(Now(), theirs, pause_));
   Merge(std::move(state), cluster);
   return sent;
@@ -293,6 +351,7 @@ absl::Status Driver::PingByStream(const StreamPing& probe) {
   gossip_.Receive(Now(), probe.to, {Ack{probe.ping.seq}, {}});
   WakeIfNeeded();
   // A member behind a gateway gets its datagrams over TCP too.
+  if (gossip_.withholds()) return absl::OkStatus();  // it has asked both ways at once
   if (Now() >= fallback_noted_ + 1min && !absl::StrContains(probe.to.host, '@')) {
     fallback_noted_ = Now();
     env_.logger.Warn("gossip",
@@ -302,7 +361,17 @@ absl::Status Driver::PingByStream(const StreamPing& probe) {
   return absl::OkStatus();
 }
 
+// A node that withholds its own news listens first, and speaks in a second exchange.
 absl::Status Driver::Exchange(const env::Endpoint& with) {
+  const bool listens = gossip_.withholds();
+  KONSUL_RETURN_IF_ERROR(ExchangeOnce(with));
+  if (!listens) return absl::OkStatus();
+  while (!gossip_.Claim(Now())) KONSUL_RETURN_IF_ERROR(env_.Sleep(kClaimPause));
+  WakeIfNeeded();
+  return gossip_.withholds() ? absl::OkStatus() : ExchangeOnce(with);
+}
+
+absl::Status Driver::ExchangeOnce(const env::Endpoint& with) {
   KONSUL_ASSIGN_OR_RETURN(std::unique_ptr<env::Stream> stream,
                           env_.network.Dial(with, env_.After(options_.dial)));
   Link link(std::move(stream), keyring_, env_.After(options_.conversation), pause_);

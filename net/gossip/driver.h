@@ -7,6 +7,7 @@
 #include <functional>
 #include <list>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -47,6 +48,11 @@ struct DriverOptions {
   // Pings name the member's ID too, so that a successor which is not admitted yet does not keep it
   // alive. All members have to agree on this.
   bool pings_by_id = false;
+  // Looks for a running node with this name before it joins, and reports if there is one.
+  bool checks_name = false;
+  // Not empty: the join configuration. After a graceful leave, the node still rejoins through the
+  // members that it knew as long as this is unchanged, since the addresses in it may be gone.
+  std::string joins;
   bool saves_failed_peers = false;  // for a pool that may stay split for days
 };
 
@@ -69,6 +75,8 @@ class Driver final : public Pool {
 
   // Takes the keys that were kept. Before Run; suspends. An error names the file.
   absl::Status LoadKeys();
+  // Takes the members that were kept. Before Run, for `checks_name`; suspends.
+  void LoadPeers();
   // Serves until the calling fiber is cancelled.
   void Run(const Ports& ports);
 
@@ -114,6 +122,9 @@ class Driver final : public Pool {
   void Merge(std::vector<News> state, const std::string& cluster);
   absl::Status PingByStream(const StreamPing& probe);
   absl::Status Exchange(const env::Endpoint& with);
+  absl::Status ExchangeOnce(const env::Endpoint& with);
+  void ReportDuplicate(env::DatagramSocket& socket);
+  void NoteDuplicate(const Profile& duplicate);
   absl::StatusOr<KeyReply> AskForKeys(const env::Endpoint& member, const KeyRequest& request);
   // Refuses what comes from another datacenter, or from members of another cluster.
   absl::Status CheckPool(absl::Span<const News> news) const;
@@ -122,6 +133,8 @@ class Driver final : public Pool {
   // Suspends until the pool is found again.
   void Rejoin();
   void KeepPeers();
+  std::vector<std::string> PeersToKeep() const;  // suspends
+  absl::Status WritePeers(std::vector<std::string> lines);
   absl::Status SavePeers();
   absl::Status SaveKeys();
   KeyReply ChangeOwnKeys(const KeyRequest& request);
@@ -146,7 +159,9 @@ class Driver final : public Pool {
 
   fiber::Mutex files_;
   std::vector<std::string> saved_peers_;
+  std::optional<std::vector<std::string>> loaded_peers_;
   bool leaving_ = false;
+  Instant report_due_ = Instant::Past();
 
   Instant fallback_noted_ = Instant::Past();
   uint64_t unreadable_ = 0;

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
 #include "net/gossip/driver.h"
@@ -17,6 +18,9 @@ namespace {
 // Enough for some of them to be there after a long time, too.
 constexpr size_t kServersKept = 16;
 constexpr size_t kPeersKept = 64;
+// Lines of the peers file: this node's own address, and DriverOptions::joins when it left.
+constexpr absl::string_view kSelfLine = "#self ";
+constexpr absl::string_view kLeftLine = "#left ";
 // Of the file with the last `encrypt` key, which stays in use when the setting is removed.
 constexpr char kConfiguredSuffix[] = ".configured";
 // After a key rotation, Consul has the current keys only here.
@@ -31,12 +35,33 @@ absl::StatusOr<std::vector<std::string>> ReadConsulKeyring(env::Disk& disk) {
 
 }  // namespace
 
-void Driver::Rejoin() {
-  if (options_.peers_file.empty()) return;
+void Driver::LoadPeers() {
+  if (options_.peers_file.empty() || loaded_peers_) return;
   const auto lines = ReadLines(env_.disk, options_.peers_file);
-  if (!lines.ok()) return env_.logger.Warn("gossip", lines.status().message());
+  if (!lines.ok()) env_.logger.Warn("gossip", lines.status().message());
+  std::string address;
+  bool rejoins = true;
+  loaded_peers_.emplace();
+  for (const std::string& each : lines.value_or(std::vector<std::string>())) {
+    absl::string_view line = each;
+    if (absl::ConsumePrefix(&line, kSelfLine)) {
+      address = std::string(line);
+    } else if (absl::ConsumePrefix(&line, kLeftLine)) {
+      rejoins = line == options_.joins;
+    } else {
+      loaded_peers_->push_back(each);
+    }
+  }
+  if (!rejoins) loaded_peers_->clear();
+  if (options_.checks_name && address != gossip_.self().address.ToString()) {
+    gossip_.Withhold(/*has_moved=*/!address.empty());
+  }
+}
+
+void Driver::Rejoin() {
+  LoadPeers();
   std::vector<env::Endpoint> peers;
-  for (const std::string& line : *lines) {
+  for (const std::string& line : loaded_peers_.value_or(std::vector<std::string>())) {
     const auto peer = env::Endpoint::Parse(line);
     if (peer.ok()) peers.push_back(*peer);
   }
@@ -51,9 +76,11 @@ void Driver::Rejoin() {
 
 void Driver::KeepPeers() {
   if (options_.peers_file.empty()) return;
-  for (uint64_t saved = 0; env_.Sleep(options_.save_interval).ok();) {
+  // The first list is saved soon: a copy of this disk needs it to find its original.
+  const auto pause = [&] { return options_.save_interval / (saved_peers_.empty() ? 10 : 1); };
+  for (uint64_t saved = 0; env_.Sleep(pause()).ok();) {
     const uint64_t changes = gossip_.changes();
-    if (changes == saved) continue;
+    if (changes == saved || gossip_.withholds()) continue;
     const absl::Status status = SavePeers();
     if (status.ok()) saved = changes;
     if (!status.ok() && !absl::IsCancelled(status)) {
@@ -62,7 +89,7 @@ void Driver::KeepPeers() {
   }
 }
 
-absl::Status Driver::SavePeers() {
+std::vector<std::string> Driver::PeersToKeep() const {
   // Servers live longest; the others are those that follow in the order of names, so that not all
   // members have the same ones.
   std::vector<std::string> peers;
@@ -81,12 +108,24 @@ absl::Status Driver::SavePeers() {
   peers.insert(peers.end(), behind.begin(), behind.end());
   peers.insert(peers.end(), before.begin(), before.end());
   peers.resize(std::min(peers.size(), kPeersKept));
+  return peers;
+}
+
+absl::Status Driver::WritePeers(std::vector<std::string> lines) {
+  if (options_.checks_name) {
+    lines.push_back(absl::StrCat(kSelfLine, gossip_.self().address.ToString()));
+  }
+  return WriteLines(env_.disk, options_.peers_file, lines);
+}
+
+absl::Status Driver::SavePeers() {
+  std::vector<std::string> peers = PeersToKeep();
   // Whoever is alone keeps those that it had: it may be the one that was cut off.
   if (peers.empty() || peers == saved_peers_) return absl::OkStatus();
   KONSUL_RETURN_IF_ERROR(files_.Lock());
   const fiber::MutexLock lock(files_);
   if (leaving_) return absl::OkStatus();
-  KONSUL_RETURN_IF_ERROR(WriteLines(env_.disk, options_.peers_file, peers));
+  KONSUL_RETURN_IF_ERROR(WritePeers(peers));
   saved_peers_ = std::move(peers);
   return absl::OkStatus();
 }
@@ -99,8 +138,16 @@ absl::Status Driver::Leave() {
     KONSUL_RETURN_IF_ERROR(env_.Sleep(options_.protocol.gossip_interval / 2));
   }
   if (options_.peers_file.empty()) return absl::OkStatus();
+  // It has not been a member since its start, so the file is still right.
+  if (gossip_.withholds() && !options_.joins.empty()) return absl::OkStatus();
   KONSUL_RETURN_IF_ERROR(files_.Lock());
   const fiber::MutexLock lock(files_);
+  if (!options_.joins.empty()) {
+    std::vector<std::string> lines = PeersToKeep();
+    if (lines.empty()) lines = saved_peers_.empty() ? loaded_peers_.value_or(lines) : saved_peers_;
+    lines.push_back(absl::StrCat(kLeftLine, options_.joins));
+    return WritePeers(std::move(lines));
+  }
   const absl::Status status = env_.disk.Remove(options_.peers_file);
   return absl::IsNotFound(status) ? absl::OkStatus() : status;
 }

@@ -251,7 +251,7 @@ bool Membership::RivalAcked(Step& step, uint32_t seq) {
     return true;
   }
   Row& own = *Find(self_->name);
-  Spread(step, NewsAbout(own, State::kLeft, self_->name));
+  if (claim.profile->id != self_->id) Spread(step, NewsAbout(own, State::kLeft, self_->name));
   for (auto& [name, row] : rows_) {
     if (row.state == State::kSuspect) Enter(step, row, State::kAlive, kRefuted);
   }

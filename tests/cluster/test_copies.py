@@ -1,0 +1,154 @@
+"""Copied, rolled back and removed nodes harm nobody."""
+
+import json
+import os
+import pathlib
+import shutil
+import signal
+import time
+import unittest
+
+from harness import ClusterTest, Server, wait_until
+
+
+class Copies(ClusterTest):
+    def snapshot_of(self, node, target):
+        wait_until("its members to be saved", pathlib.Path(node.data, "gossip.peers").exists)
+        node.signal(signal.SIGSTOP)
+        shutil.copytree(node.data, target)
+        node.signal(signal.SIGCONT)
+
+    def clone(self, node, host):
+        home = os.path.join(self.directory, "clone")
+        args = [arg.replace(node.directory, home) for arg in node.args] + [f"-bind={host}", f"-client={host}"]
+        clone = self.adopt(Server(node.name, host, home, args))
+        self.snapshot_of(node, clone.data)
+        return clone.start()
+
+    def wait_for_log(self, node, text):
+        wait_until(f"{node.host} to log {text!r}", lambda: text in node.log())
+
+    def assert_reported(self, cluster, original, clone):
+        self.wait_for_log(clone, "was a data directory copied?")
+        for node in (original, cluster.wait_for_leader()):
+            self.wait_for_log(node, "another node runs with the name of a member")
+        wait_until("an alert", lambda: f"has a duplicate at {clone.host}".encode()
+                   in cluster[0].api.request("GET", "/v1/alerts").body)
+
+    def test_a_cloned_server_never_takes_the_vote(self):
+        cluster = self.cluster(3)
+        cluster.wait_for_voters(list(cluster))
+        leader = cluster.wait_for_leader()
+        original = next(server for server in cluster if server is not leader)
+
+        def members():
+            return [(each["Node"], each["Address"], each["Voter"]) for each in leader.api.configuration()]
+
+        before = members()
+        clone = self.clone(original, f"{cluster.subnet}.9")
+        self.assert_reported(cluster, original, clone)
+        # Nor does it after a restart while the original is down.
+        original.kill()
+        clone.kill()
+        clone.start()
+        wait_until("the clone to serve", lambda: clone.api.request("GET", "/v1/status/leader"))
+        time.sleep(3)
+        self.assertIsNone(clone.api.leader())
+        self.assertEqual(clone.api.request("PUT", "/v1/kv/a", b"1").status, 500)
+        self.assertEqual(members(), before)
+        original.start()
+        cluster.wait_until_caught_up()
+
+    def test_a_cloned_agent_leaves_services_and_locks_alone(self):
+        cluster = self.cluster(1)
+        server, agent = cluster[0], self.agent(cluster)
+
+        def register(name):
+            body = json.dumps({"Name": name})
+            wait_until(name, lambda: agent.api.request("PUT", "/v1/agent/service/register", body).status == 200)
+            wait_until(name, lambda: server.api.request("GET", f"/v1/health/service/{name}?passing").json())
+
+        def state():
+            return [server.api.request("GET", path).json() for path in (f"/v1/catalog/node/{agent.name}", "/v1/kv/job")]
+
+        register("web")
+        session = agent.api.request("PUT", "/v1/session/create", "{}").json()["ID"]
+        self.assertTrue(agent.put("job", b"mine", f"?acquire={session}"))
+        clone = self.clone(agent, f"{cluster.subnet}.9")
+        register("later")
+        before = state()
+        self.assert_reported(cluster, agent, clone)
+        self.assertEqual(clone.stop(), 0)
+        time.sleep(3)
+        self.assertEqual(state(), before)
+        self.assertEqual(before[0]["Node"]["Address"], agent.host)
+        self.assertEqual(before[1][0]["Session"], session)
+
+    def test_a_server_that_was_rolled_back_does_not_vote_until_it_has_rejoined(self):
+        cluster = self.cluster(3)
+        cluster.wait_for_voters(list(cluster))
+        leader = cluster.wait_for_leader()
+        witness, victim = (server for server in cluster if server is not leader)
+        image = os.path.join(self.directory, "image")
+        self.snapshot_of(victim, image)
+        cluster.wait_until_caught_up()
+        time.sleep(2)  # for a ping to reach the witness
+        # Only the leader and the victim have this write.
+        witness.signal(signal.SIGSTOP)
+        self.assertTrue(leader.put("acknowledged", b"1"))
+        leader.kill()
+        victim.kill()
+        shutil.rmtree(victim.data)
+        shutil.move(image, victim.data)
+        witness.signal(signal.SIGCONT)
+        victim.start()
+        self.wait_for_log(victim, "disk has gone back")
+        self.assertEqual(witness.api.request("PUT", "/v1/kv/a", b"1").status, 500)
+        leader.start()
+        self.assertEqual(wait_until("the write", lambda: victim.get("acknowledged")), b"1")
+        self.wait_for_log(victim, "votes again")
+        leader.kill()
+        wait_until("its vote to count", lambda: witness.put("a", b"1"))
+
+    def test_servers_that_a_recovery_has_removed_accept_no_writes(self):
+        cluster = self.cluster(3)
+        cluster.wait_for_voters(list(cluster))
+        survivor, *old = cluster
+        for server in cluster:
+            server.kill()
+        file = pathlib.Path(survivor.data, "raft/peers.json")
+        file.parent.mkdir(exist_ok=True)
+        file.write_text(json.dumps([survivor.rpc_address()]))
+        survivor.start()
+        wait_until("the recovery", lambda: survivor.put("a", b"1"))
+        for _ in range(2):
+            for server in old:
+                server.start()
+            for server in old:
+                wait_until("its marker", lambda server=server: list(pathlib.Path(server.data).glob("removed-*")))
+                wait_until("it to serve", lambda server=server: server.api.request("GET", "/v1/status/leader"))
+            time.sleep(3)
+            self.assertEqual([server.api.request("PUT", "/v1/kv/a", b"2").status for server in old], [500, 500])
+            # They remember it without the survivor.
+            for server in cluster:
+                server.kill()
+
+    def test_a_stopped_agent_finds_new_servers_through_other_members(self):
+        cluster = self.cluster(1)
+        stopped, killed, running = (self.agent(cluster) for _ in range(3))
+        for agent in (stopped, killed):
+            file = pathlib.Path(agent.data, "gossip.peers")
+            wait_until("the members to be saved", lambda file=file: running.host in file.read_text())
+        stopped.stop()
+        killed.kill()
+        successor = self.add_server(cluster).start()
+        cluster.wait_for_voters(list(cluster))
+        self.assertEqual(cluster[0].ctl("leave").returncode, 0)
+        cluster[0].wait_exit()
+        for agent in (stopped, killed):
+            agent.start()
+            wait_until("it to find the new server", lambda agent=agent: agent.api.leader() == successor.rpc_address())
+
+
+if __name__ == "__main__":
+    unittest.main()
