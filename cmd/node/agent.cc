@@ -49,7 +49,7 @@ forward::ServerLink::Options LinkOptionsOf(const Options& options, NodeId id, ui
   out.agent = {id, options.name, options.datacenter, gossip_port};
   out.rpc = RpcOptionsOf(options, false);
   out.limits = http2::ForAgentLink(out.limits);
-  out.limits.silence = forward::kServerSilence * options.timeout_factor;
+  out.limits.silence *= options.timeout_factor;
   return out;
 }
 

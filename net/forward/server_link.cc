@@ -58,8 +58,22 @@ int64_t ServerLink::LargeSize() const {
   return members > kSmallPoolMax ? static_cast<int64_t>(members) : 0;
 }
 
-Duration ServerLink::Silence() const {
-  return std::min(options_.limits.silence * slowdown(), kServerSilenceMax);
+void ServerLink::LeaveWhenSilent(const std::shared_ptr<Connection>& connection) {
+  do {
+    if (!env_.scheduler.SleepUntil(connection->client.heard() + Silence()).ok()) return;
+  } while (env_.clock.Now() < connection->client.heard() + Silence());
+  if (connection == current_) {
+    env_.logger.Warn(Subsystem(options_), "the server does not respond; looking for another one",
+                     {{"server", connection->tunnel.server.name}});
+  }
+  GiveUp(connection);
+  connection->client.EndWaiting();
+}
+
+// If this process was paused, it still gets the time to reconnect.
+void ServerLink::NoteLoss(const Connection& connection) {
+  heard_ = std::max(connection.client.heard(), env_.clock.Now() - Silence());
+  lost_server_ = connection.tunnel.connection->peer();
 }
 
 Instant ServerLink::CutOffAt() const {
@@ -172,7 +186,7 @@ absl::Status ServerLink::Unreachable() const {
 
 void ServerLink::GiveUp(const std::shared_ptr<Connection>& connection) {
   if (connection != current_) return;
-  heard_ = current_->client.heard();
+  NoteLoss(*current_);
   current_->client.Drain();
   current_.reset();
   lost_.WakeAll();
@@ -255,7 +269,7 @@ absl::StatusOr<std::shared_ptr<ServerLink::Connection>> ServerLink::Dial(
   }
   http2::Limits limits = options_.limits;
   limits.ping *= slowdown();
-  limits.silence = Silence();
+  limits.silence *= slowdown();
   auto connection = std::make_shared<Connection>(env_, *std::move(tunnel), limits);
   connections_.push_back(connection);
   fibers_.Spawn("server link", [this, connection] { Serve(connection); });
@@ -277,13 +291,15 @@ void ServerLink::Take(std::shared_ptr<Connection> connection) {
 }
 
 void ServerLink::Serve(const std::shared_ptr<Connection>& connection) {
+  fiber::Group watcher(env_.scheduler);
+  watcher.Spawn("server silence", [&] { LeaveWhenSilent(connection); });
   const absl::Status status = connection->client.Run();
+  watcher.Cancel();
   std::erase(connections_, connection);
   if (env_.scheduler.cancelled() || connection != current_) return;
   env_.logger.Info(Subsystem(options_), "the connection to a server ended",
                    {{"server", connection->tunnel.server.name}, {"reason", status.message()}});
-  heard_ = connection->client.heard();
-  lost_server_ = connection->tunnel.connection->peer();
+  NoteLoss(*connection);
   current_.reset();
   lost_.WakeAll();
 }

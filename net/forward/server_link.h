@@ -28,12 +28,11 @@ inline constexpr char kEpochHeader[] = "Konsul-Credentials";
 inline constexpr char kLaggingHeader[] = "Konsul-Lagging";
 // How many times longer an agent of a large pool may stay silent.
 inline constexpr int kLargePoolSlowdown = 3;
-// A waiting read fails within 5 s of the last contact with a server: the silence after which a
-// connection counts as dead, and then the time to connect to another server.
+// A waiting read fails within 5 s of the last contact with a server: the silence after which it
+// leaves a connection, and then the time to connect to another server. Neither is scaled for slow
+// networks, because gossip is not: it would end the agent's sessions first.
 inline constexpr Duration kServerSilence = 3500ms;
 inline constexpr Duration kReconnectTime = 1250ms;
-// With any timing, it fails well within the default lock delay of 15 s.
-inline constexpr Duration kServerSilenceMax = 10s;
 
 // Keeps a connection to one of the servers, chosen by lot, so that the agents of a cluster spread
 // over its servers. When it ends, or its server has lost the others, another server takes its
@@ -129,7 +128,10 @@ class ServerLink {
   // The members of a large pool; 0 in a small one.
   int64_t LargeSize() const;
   int slowdown() const { return LargeSize() == 0 ? 1 : kLargePoolSlowdown; }
-  Duration Silence() const;
+  Duration Silence() const { return kServerSilence * slowdown(); }
+  // Moves reads off a connection that has fallen silent. Writes stay until it ends.
+  void LeaveWhenSilent(const std::shared_ptr<Connection>& connection);
+  void NoteLoss(const Connection& connection);
   // All addresses, in an order left to chance.
   std::vector<env::Endpoint> Shuffled();
   // False when no server can be reached.

@@ -133,7 +133,6 @@ absl::Status Session::Tick() {
     return absl::DeadlineExceededError(
         absl::StrCat("the peer said nothing for ", ToMillis(now - heard_), " ms"));
   }
-  if (pings) next_tick_ = std::min(next_tick_, heard_ + limits_.silence);
   if (pings && now - heard_ >= limits_.ping / 2) {
     Ping();
   }

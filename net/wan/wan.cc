@@ -284,10 +284,8 @@ absl::StatusOr<Wan::Link*> Wan::LinkTo(const std::string& datacenter) {
     return absl::ResourceExhaustedError(
         absl::StrCat("the limit of ", kDatacentersMax, " datacenters is reached"));
   // The window holds a page of replication, so that it takes one round trip.
-  forward::ServerLink::Options options{.limits = {.body_window = 2 << 20,
-                                                  .connection_window = 4 << 20,
-                                                  .silence = forward::kServerSilence},
-                                       .leisure = 1ms};
+  forward::ServerLink::Options options{
+      .limits = {.body_window = 2 << 20, .connection_window = 4 << 20}, .leisure = 1ms};
   options.open = [this, datacenter](const env::Endpoint& server) {
     absl::StatusOr<rpc::Tunnel> tunnel = dialer_.Open(server, datacenter, rpc::Purpose::kWan);
     if (tunnel.ok() && options_.keyless && tunnel->connection->IsDistrusted())

@@ -37,7 +37,7 @@ void AllowFederation(const chaos::Experiment& experiment, size_t servers,
                           "replication-leader", "wan", "wan-gossip", "wan-join"}) {
     ++limits.fibers[one];
   }
-  for (const char* each : {"health", "server link", "wan-contact", "wan-link"}) {
+  for (const char* each : {"health", "server link", "server silence", "wan-contact", "wan-link"}) {
     limits.fibers[each] = others;
   }
   for (const char* each : {"http2 request", "replication-pull", "replication-watch"}) {

@@ -40,6 +40,11 @@ class LostQuorum(ClusterTest):
         wait_until("a write", lambda: agent.put("job", b"1"))
         return cluster, agent
 
+    def agent_with_slow_timing(self, cluster):
+        agent = self.agent(cluster, "-raft-multiplier=10")
+        wait_until("a read", lambda: agent.get("job"))
+        return agent
+
     def wait_on(self, nodes, targets):
         """{(node, target): future of read}, once all of them wait."""
         pool = ThreadPoolExecutor(len(nodes) * len(targets))
@@ -88,7 +93,7 @@ class LostQuorum(ClusterTest):
 
     def test_waiting_reads_fail_on_an_agent_whose_servers_are_silent(self):
         cluster, agent = self.start()
-        reads = self.wait_on([agent], WAITING)
+        reads = self.wait_on([agent, self.agent_with_slow_timing(cluster)], WAITING)
         for server in cluster:
             server.signal(signal.SIGSTOP)
         self.assert_fail_soon(reads, time.monotonic())
