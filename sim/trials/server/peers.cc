@@ -110,7 +110,7 @@ void Dialling(Episode& e) {
 void ExpectCopiesRefused(Episode& e, server::Server& server, const Introduction& original) {
   Introduction elsewhere = original, same_address = original;
   elsewhere.address = MemberOf(15).address;
-  ++same_address.instance;
+  elsewhere.instance = same_address.instance = e.Draw(1, UINT32_MAX);
   e.Equal(server.OnIntroduction(e.Pick({elsewhere, same_address})), Code::kUnavailable, "copy");
 }
 
