@@ -8,7 +8,7 @@ if(KONSUL_TESTS AND TARGET konsul)
     set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 600
                          ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
   endforeach()
-  foreach(name architectures chart container dist)
+  foreach(name architectures chart container dist units)
     add_test(NAME packages.${name} COMMAND Python3::Interpreter
              ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py ${CMAKE_SOURCE_DIR}/build/dist)
     set_tests_properties(packages.${name} PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 1800
