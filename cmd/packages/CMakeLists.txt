@@ -50,9 +50,11 @@ set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_SOURCE_DIR}/postinst
 set(CPACK_RPM_FILE_NAME RPM-DEFAULT)
 set(CPACK_RPM_PACKAGE_LICENSE Apache-2.0)
 set(CPACK_RPM_SPEC_MORE_DEFINE "%global __requires_exclude_from /konsul-identity$")
+set(CPACK_RPM_PRE_INSTALL_SCRIPT_FILE ${CMAKE_CURRENT_SOURCE_DIR}/rpm-preinst)
 set(CPACK_RPM_POST_INSTALL_SCRIPT_FILE ${CMAKE_CURRENT_SOURCE_DIR}/postinst)
 set(CPACK_RPM_PRE_UNINSTALL_SCRIPT_FILE ${CMAKE_CURRENT_SOURCE_DIR}/prerm)
 set(CPACK_RPM_USER_FILELIST "%config(noreplace) /etc/konsul.d/konsul.hcl")
-set(CPACK_RPM_EXCLUDE_FROM_AUTO_FILELIST_ADDITION /etc /usr/lib/systemd /usr/lib/systemd/system
-    /usr/share/man /usr/share/man/man1 /usr/share/zsh /usr/share/fish)
+# RPM would reset the owner and mode of /etc/konsul.d at each upgrade if the package listed it.
+set(CPACK_RPM_EXCLUDE_FROM_AUTO_FILELIST_ADDITION /etc /etc/konsul.d /usr/lib/systemd
+    /usr/lib/systemd/system /usr/share/man /usr/share/man/man1 /usr/share/zsh /usr/share/fish)
 include(CPack)
