@@ -62,11 +62,11 @@ Answer Fire(Call& call) {
     }
     KONSUL_RETURN_IF_ERROR(tables->status());
   }
-  KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome,
-                          idempotency::ExecuteAuthorized(call, event, &event.id));
+  idempotency::Write write(call);
+  KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, write.ExecuteAuthorized(event, &event.id));
   if (!absl::SimpleHexAtoi(event.id, &random)) return absl::DataLossError("a receipt is damaged");
   event.id = EventId(random, outcome.index);
-  return api::RecordReply(call.request, event);
+  return write.Mark(api::RecordReply(call.request, event));
 }
 
 Answer ListEvents(Call& call) {

@@ -33,8 +33,8 @@ uint64_t HashOf(const api::Call& call) {
 
 }  // namespace
 
-absl::StatusOr<state::Outcome> ExecuteKeyed(const api::Call& call, absl::string_view command,
-                                            std::string* id) {
+absl::StatusOr<state::Outcome> Write::ExecuteKeyed(absl::string_view command, std::string* id) {
+  const api::Call& call = call_;
   const absl::string_view text = call.request.headers.Get(kHeader).value_or("");
   if (text.empty() || text.size() > kKeyBytesMax || call.request.headers.Count(kHeader) > 1 ||
       !std::ranges::all_of(text, absl::ascii_isgraph)) {
@@ -56,6 +56,7 @@ absl::StatusOr<state::Outcome> ExecuteKeyed(const api::Call& call, absl::string_
   KONSUL_ASSIGN_OR_RETURN(Receipt receipt, record::Decode<Receipt>(done->txn_results[0].entry));
   KONSUL_ASSIGN_OR_RETURN(state::Outcome outcome, record::Decode<state::Outcome>(receipt.outcome));
   KONSUL_CHECK(outcome.index <= done->index, "a receipt is newer than the command that found it");
+  replayed_ = outcome.index < done->index;
   for (state::TxnError& each : outcome.txn_errors) {
     if (!each.what.empty()) continue;
     each.what = outcome.success
@@ -64,6 +65,11 @@ absl::StatusOr<state::Outcome> ExecuteKeyed(const api::Call& call, absl::string_
   }
   if (id != nullptr) *id = std::move(receipt.id);
   return outcome;
+}
+
+http::Response Write::Mark(http::Response response) const {
+  if (replayed_) response.headers.Set(kReplayedHeader, "true");
+  return response;
 }
 
 }  // namespace konsul::idempotency

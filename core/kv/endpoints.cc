@@ -155,13 +155,14 @@ Answer Change(const Call& call, Command command) {
   const auto check = [&](schema::Checker& checker) {
     return checker.Require(command.key, command.value);
   };
+  idempotency::Write write(call);
   const auto execute = [&](uint64_t validated) {
     command.validated = validated;
-    return idempotency::ExecuteAuthorized(call, command);
+    return write.ExecuteAuthorized(command);
   };
   KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome,
                           schema::ExecuteChecked(call.node, check, execute));
-  return api::BoolReply(call.request, outcome.success);
+  return write.Mark(api::BoolReply(call.request, outcome.success));
 }
 
 // Takes the lock of the key, or gives it back.
@@ -209,8 +210,9 @@ Answer DeleteSome(Call& call) {
   if (!recurse) KONSUL_RETURN_IF_ERROR(ValidateKey(call.rest));
   const Origin origin = OriginOfWrite(call);
   const Delete command = {call.rest, recurse, cas, origin.time, origin.author};
-  KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, idempotency::Execute(call, command));
-  return api::BoolReply(call.request, outcome.success);
+  idempotency::Write write(call);
+  KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, write.Execute(command));
+  return write.Mark(api::BoolReply(call.request, outcome.success));
 }
 
 }  // namespace

@@ -184,12 +184,13 @@ Answer CreateSession(Call& call) {
     KONSUL_RETURN_IF_ERROR(AwaitNode(call.node.root, session));
   }
   session.id = call.node.ids.NewUuid();
-  KONSUL_RETURN_IF_ERROR(idempotency::Execute(call, Create{session}, &session.id).status());
-  return api::JsonReply(call.request, [&](record::JsonWriter& json) {
+  idempotency::Write write(call);
+  KONSUL_RETURN_IF_ERROR(write.Execute(Create{session}, &session.id).status());
+  return write.Mark(api::JsonReply(call.request, [&](record::JsonWriter& json) {
     json.BeginObject();
     json.Add("ID", session.id);
     json.EndObject();
-  });
+  }));
 }
 
 absl::Status NeedId(const Call& call) {

@@ -128,7 +128,7 @@ absl::StatusOr<Outcome> ReadInSegment(Call& call, const Txn& txn) {
 }
 
 // Operations whose values violate a schema fail it before it enters the log.
-absl::StatusOr<Outcome> ExecuteIfValid(const Call& call, Txn& txn) {
+absl::StatusOr<Outcome> ExecuteIfValid(const Call& call, Txn& txn, idempotency::Write& write) {
   std::vector<state::TxnError> errors;
   const auto check = [&](schema::Checker& checker) {
     errors.clear();
@@ -145,7 +145,7 @@ absl::StatusOr<Outcome> ExecuteIfValid(const Call& call, Txn& txn) {
   const auto execute = [&](uint64_t validated) {
     errors.clear();
     txn.validated = validated;
-    return idempotency::ExecuteAuthorized(call, txn);
+    return write.ExecuteAuthorized(txn);
   };
   absl::StatusOr<Outcome> outcome = schema::ExecuteChecked(call.node, check, execute);
   if (errors.empty() || !absl::IsInvalidArgument(outcome.status())) return outcome;
@@ -153,7 +153,7 @@ absl::StatusOr<Outcome> ExecuteIfValid(const Call& call, Txn& txn) {
 }
 
 // One that only reads does not enter the log.
-absl::StatusOr<Outcome> RunTxn(Call& call, Txn& txn) {
+absl::StatusOr<Outcome> RunTxn(Call& call, Txn& txn, idempotency::Write& write) {
   KONSUL_RETURN_IF_ERROR(CheckLimits(call, txn));
   KONSUL_ASSIGN_OR_RETURN(std::vector<state::TxnError> denied, Authorize(call, txn));
   if (!denied.empty()) return Outcome{.success = false, .txn_errors = std::move(denied)};
@@ -174,7 +174,7 @@ absl::StatusOr<Outcome> RunTxn(Call& call, Txn& txn) {
     // Once it is done its client must be told, so there has to be room.
     const http::ReplyMemory::Part results(call.node.replies, bytes);
     txn.author = kv::OriginOf(call).author;
-    return ExecuteIfValid(call, txn);
+    return ExecuteIfValid(call, txn, write);
   }
   KONSUL_ASSIGN_OR_RETURN(Outcome outcome,
                           discovers ? ReadInSegment(call, txn) : ReadTxn(call, txn));
@@ -230,8 +230,9 @@ Answer PutTxn(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(Body body, ReadBody(call.request.body, call.node.options.datacenter));
   body.txn.asked = Duration(call.node.env.clock.WallNow().ns);
   Outcome outcome{.success = false};
+  idempotency::Write write(call);
   if (body.errors.empty()) {
-    KONSUL_ASSIGN_OR_RETURN(outcome, RunTxn(call, body.txn));
+    KONSUL_ASSIGN_OR_RETURN(outcome, RunTxn(call, body.txn, write));
     KONSUL_RETURN_IF_ERROR(FilterResults(call, outcome));
   } else {
     outcome.txn_errors = std::move(body.errors);
@@ -242,7 +243,7 @@ Answer PutTxn(Call& call) {
   });
   KONSUL_RETURN_IF_ERROR(written);
   if (!outcome.success) response.status = 409;
-  return response;
+  return write.Mark(std::move(response));
 }
 
 }  // namespace

@@ -167,6 +167,7 @@ paths:
       responses:
         '200':
           description: '`true` if written; `false` if the condition failed.'
+          headers: {Idempotent-Replayed: {$ref: '#/components/headers/Idempotent-Replayed'}}
           content:
             application/json:
               schema: {type: boolean}
@@ -221,6 +222,7 @@ paths:
       responses:
         '200':
           description: Whether the delete succeeded; `true` even if no key matched.
+          headers: {Idempotent-Replayed: {$ref: '#/components/headers/Idempotent-Replayed'}}
           content:
             application/json:
               schema: {type: boolean}
@@ -734,6 +736,7 @@ paths:
       responses:
         '200':
           description: Committed. Deletions return no result.
+          headers: {Idempotent-Replayed: {$ref: '#/components/headers/Idempotent-Replayed'}}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/TxnReply'}
@@ -762,6 +765,7 @@ paths:
                   value: {Results: [], Errors: null}
         '409':
           description: Rolled back; lists each failed operation.
+          headers: {Idempotent-Replayed: {$ref: '#/components/headers/Idempotent-Replayed'}}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/TxnReply'}
@@ -1048,6 +1052,7 @@ paths:
       responses:
         '200':
           description: The new ID.
+          headers: {Idempotent-Replayed: {$ref: '#/components/headers/Idempotent-Replayed'}}
           content:
             application/json:
               schema: {type: object, required: [ID], properties: {ID: {type: string, format: uuid}}}
@@ -1295,6 +1300,7 @@ paths:
       responses:
         '200':
           description: The event. `LTime` is 0 because it is not yet assigned.
+          headers: {Idempotent-Replayed: {$ref: '#/components/headers/Idempotent-Replayed'}}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Event'}
@@ -10030,6 +10036,7 @@ components:
     token: {type: apiKey, in: header, name: X-Consul-Token, description: The secret ID of an ACL token.}
     bearer: {type: http, scheme: bearer, description: The same secret as a bearer token.}
   headers:
+    Idempotent-Replayed: {description: 'Present if this is the stored result of an earlier request with the same Idempotency-Key. Its locks may have been lost since.', schema: {type: boolean}}
     X-Consul-Index: {description: Index of the last change affecting the result; at least 1., schema: {type: integer, minimum: 1}}
     X-Consul-KnownLeader: {description: Whether the server knows a leader., schema: {type: boolean}}
     X-Consul-LastContact: {description: Milliseconds since the last contact with the leader., schema: {type: integer}}

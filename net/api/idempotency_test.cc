@@ -1,6 +1,8 @@
 // Idempotency-Key without ACLs; tests/cluster/test_idempotency.py has those.
 #include <string>
+#include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "core/state/command.h"
 #include "core/state/level.h"
 #include "gmock/gmock.h"
@@ -34,6 +36,22 @@ TEST_F(IdempotencyTest, ARetryDoesNotUndoALaterWrite) {
   EXPECT_EQ(Keyed("put", "PUT /v1/kv/a?flags=1&cas=0", "first"), "200 true");
   EXPECT_EQ(Keyed("delete", "DELETE /v1/kv/a"), "200 true");
   EXPECT_EQ(Brief("GET /v1/kv/a?raw"), "200 later");
+}
+
+TEST_F(IdempotencyTest, OnlyAReplayedResponseIsMarked) {
+  const std::pair<const char*, const char*> writes[] = {
+      {"PUT /v1/kv/a", ""},
+      {"PUT /v1/kv/a?cas=0", ""},
+      {"DELETE /v1/kv/a", ""},
+      {"PUT /v1/txn", R"([{"KV":{"Verb":"set","Key":"b"}}])"},
+      {"PUT /v1/txn", R"([{"KV":{"Verb":"cas","Key":"b"}}])"},
+      {"PUT /v1/event/fire/deploy", ""}};
+  for (const auto& [target, body] : writes) {
+    request_headers_.Set("Idempotency-Key", absl::StrCat(consensus_.applied().value));
+    EXPECT_FALSE(Ask(target, body).headers.Has("Idempotent-Replayed")) << target;
+    EXPECT_EQ(Ask(target, body).headers.Get("Idempotent-Replayed"), "true") << target;
+  }
+  EXPECT_FALSE(Ask("PUT /v1/kv/another").headers.Has("Idempotent-Replayed"));
 }
 
 TEST_F(IdempotencyTest, AFailedComparisonIsAResult) {

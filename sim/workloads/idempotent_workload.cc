@@ -1,7 +1,8 @@
 // Clients send each write with an Idempotency-Key, and repeat it through any node until they have
 // two responses. Some attempts have a timeout too short for a response.
 //   exactly-once  all responses are equal, the write takes effect once, the key is refused for
-//                 another request, and its receipt lasts for its time and no longer
+//                 another request, and its receipt lasts for its time and no longer; a response is
+//                 marked as replayed if an earlier one was received, and not on the first attempt
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -30,6 +31,7 @@ class RetryingClient {
   bool Round() {
     name_ = absl::StrCat("once-", ++context_.values_written);
     began_ = context_.Now();
+    receipt_ = Stored::kNo;
     const bool scoped = random_.Chance(1, 3);
     const uint64_t kind = random_.Below(scoped ? 2 : 4);
     if (scoped) Send("PUT", "/v1/namespace", R"({"Name":"once"})", "");
@@ -70,6 +72,7 @@ class RetryingClient {
     for (const auto& [pause, wanted] : steps) {
       KONSUL_RETURN_IF_ERROR(env_.Sleep(pause));
       began_ = context_.Now();
+      if (absl::string_view(wanted) == "false") receipt_ = Stored::kNo;
       const std::optional<std::string> response = Insist(target, "", false);
       if (!response) return absl::UnavailableError("a write with an Idempotency-Key fails");
       Require(response == wanted,
@@ -89,6 +92,19 @@ class RetryingClient {
   }
 
  private:
+  enum class Stored : uint8_t { kNo, kMaybe, kYes };
+
+  void CheckMark(const http::Response& response) {
+    if (response.status != 200) {
+      if (receipt_ == Stored::kNo) receipt_ = Stored::kMaybe;
+      return;
+    }
+    const bool marked = response.headers.Get("Idempotent-Replayed") == "true";
+    Require(marked || receipt_ != Stored::kYes, "was replayed without a mark");
+    Require(!marked || receipt_ != Stored::kNo, "was marked as replayed on its first attempt");
+    receipt_ = Stored::kYes;
+  }
+
   // The body of the first response that is no failure of the cluster.
   std::optional<std::string> Insist(const std::string& target, const std::string& body,
                                     bool stops = true) {
@@ -96,6 +112,7 @@ class RetryingClient {
       const Duration timeout =
           random_.Chance(1, 3) ? std::chrono::microseconds(random_.Below(5000)) : Duration(2s);
       const http::Response response = Send("PUT", target, body, name_, timeout);
+      CheckMark(response);
       if (response.status == 200) return response.body;
       if (response.status == 400) break;  // the namespace is missing
       Require(response.status != 409 || IsRefusal(response), "failed: " + response.body);
@@ -113,6 +130,7 @@ class RetryingClient {
   env::Random random_;
   std::string name_;  // of what the write creates, and its Idempotency-Key
   Duration began_{};
+  Stored receipt_ = Stored::kNo;  // whether the servers have one for `name_`
 };
 
 class IdempotentWorkload final : public Workload {
