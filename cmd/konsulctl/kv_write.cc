@@ -8,6 +8,7 @@
 #include "cmd/konsulctl/commands.h"
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/input.h"
+#include "cmd/konsulctl/replayed_lock.h"
 #include "core/base/status.h"
 
 namespace konsul::ctl {
@@ -68,6 +69,15 @@ absl::StatusOr<Outcome> RunPut(Api& api, const flags::Parsed& parsed) {
   }
   KONSUL_ASSIGN_OR_RETURN(http::Response reply, api.Call("PUT", absl::StrCat("/v1/kv/", key),
                                                          std::move(query), std::move(value)));
+  if (parsed.GetBool("acquire") && absl::StartsWith(reply.body, "true")) {
+    const absl::Status held = ConfirmLock(api, key, parsed.Get("session"));
+    if (absl::IsAborted(held)) {
+      reply.body = "false";
+      refused = "Did not acquire lock: it was acquired with this idempotency key, and then lost";
+    } else {
+      KONSUL_RETURN_IF_ERROR(held);
+    }
+  }
   return Done(reply, parsed, absl::StrCat("Success! ", done, ": ", key),
               absl::StrCat("Error! ", refused));
 }

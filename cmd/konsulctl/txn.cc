@@ -9,6 +9,7 @@
 #include "cmd/konsulctl/input.h"
 #include "cmd/konsulctl/json.h"
 #include "cmd/konsulctl/pretty_json.h"
+#include "cmd/konsulctl/replayed_lock.h"
 #include "core/base/status.h"
 
 namespace konsul::ctl {
@@ -23,15 +24,16 @@ std::string WhyRolledBack(const boost::json::object& reply) {
 }
 
 absl::StatusOr<Outcome> RunTxn(Api& api, const flags::Parsed& parsed) {
-  KONSUL_ASSIGN_OR_RETURN(std::string operations,
+  KONSUL_ASSIGN_OR_RETURN(const std::string operations,
                           ReadValue(parsed.positional.empty() ? "-" : parsed.positional[0]));
   KONSUL_ASSIGN_OR_RETURN(std::vector<http::QueryParameter> query, WithMode(parsed, {}));
-  KONSUL_ASSIGN_OR_RETURN(const http::Response reply, api.Send({.method = "PUT",
-                                                                .path = "/v1/txn",
-                                                                .query = std::move(query),
-                                                                .body = std::move(operations)}));
+  KONSUL_ASSIGN_OR_RETURN(
+      const http::Response reply,
+      api.Send(
+          {.method = "PUT", .path = "/v1/txn", .query = std::move(query), .body = operations}));
   if (reply.status != 200 && reply.status != 409) return UnexpectedReply(reply);
   KONSUL_ASSIGN_OR_RETURN(const boost::json::object answer, ParseObject(reply.body));
+  if (reply.status == 200) KONSUL_RETURN_IF_ERROR(ConfirmLocks(api, operations, answer));
   Outcome outcome;
   outcome.out = WantsJson(parsed) ? absl::StrCat(reply.body, "\n") : PrettyJson(answer);
   if (reply.status == 409) outcome.error = WhyRolledBack(answer);

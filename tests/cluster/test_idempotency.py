@@ -1,5 +1,6 @@
 """Idempotency-Key with konsulctl, ACLs, namespaces, restarts, restores, upgrades and a DR pair."""
 
+import json
 import unittest
 
 from acl_support import Client
@@ -28,6 +29,41 @@ class Idempotency(FederationTest):
             self.assertEqual(self.succeeds(dc, *args), self.succeeds(dc, *args))
         self.assertEqual((len(dc.get("/v1/session/list")), len(dc.get("/v1/event/list"))), (1, 1))
         self.assertIn("1 to 128", dc.ctl("kv", "put", "-idempotency-key=", "a").stderr)
+
+    def test_a_replay_is_marked_on_every_route(self):
+        one, two = self.federation()
+        routes = ((one, ""), (self.client_agent(one), ""), (two, "dc=dc1"),
+                  (self.client_agent(two), "dc=dc1"))
+        for number, (client, query) in enumerate(routes):
+            for method, path, body in (
+                    ("PUT", "kv/a", "v"), ("DELETE", "kv/a", None), ("PUT", "event/fire/deploy", ""),
+                    ("PUT", "session/create", {"Node": one.node.name, "NodeChecks": []}),
+                    ("PUT", "txn", [{"KV": {"Verb": "set", "Key": "b"}}])):
+                header = {"Idempotency-Key": f"{number}-{method}-{path}"}
+                replies = [client.request(method, f"/v1/{path}?{query}", body, **header) for _ in range(2)]
+                self.assertEqual([(each.status, each.headers.get("Idempotent-Replayed")) for each in replies],
+                                 [(200, None), (200, "true")], header)
+
+    def test_a_replayed_acquire_is_not_believed_after_the_lock_is_lost(self):
+        dc = self.datacenter("dc1", **acls())
+        dc.put("/v1/namespace", {"Name": "team"})
+        session = dc.put("/v1/session/create?ns=team", {"LockDelay": "0s"})["ID"]
+
+        def op(verb, key):
+            return {"KV": {"Verb": verb, "Key": key, "Session": session, "Namespace": "team"}}
+
+        put = ("kv", "put", "-namespace=team", "-idempotency-key=put", "-acquire", f"-session={session}", "a")
+        txn = ("txn", "-idempotency-key=txn", json.dumps([op("lock", "b"), op("lock", "c")]))
+        for command in (put, txn):
+            self.assertEqual(self.succeeds(dc, *command), self.succeeds(dc, *command))
+        dc.put("/v1/txn", [op("unlock", "a"), op("unlock", "c")])
+        for command in (put, txn):
+            result = dc.ctl(*command)
+            self.assertEqual((result.returncode, result.stdout, "lost" in result.stderr), (1, "", True))
+        dc.put("/v1/txn", [op("lock", "a"), op("lock", "c")])
+        self.succeeds(dc, *put)
+        self.assertIn("lost", dc.ctl(*txn).stderr, "the stored fencing token is outdated")
+        self.succeeds(dc, "txn", "-idempotency-key=both", json.dumps([op("lock", "d"), op("unlock", "d")]))
 
     def test_a_key_belongs_to_its_token_and_outlasts_restarts_and_restores(self):
         dc = self.datacenter("dc1", **acls())
