@@ -41,10 +41,11 @@ bool IsFinal(const absl::Status& status) {
 }  // namespace
 
 absl::StatusOr<std::string> MakeSession(Api& api, const SessionSpec& spec) {
-  const boost::json::object wanted = {{"Name", spec.name},
-                                      {"TTL", Milliseconds(spec.ttl)},
-                                      {"LockDelay", Milliseconds(spec.lock_delay)},
-                                      {"Behavior", spec.behavior}};
+  boost::json::object wanted = {{"Name", spec.name},
+                                {"TTL", Milliseconds(spec.ttl)},
+                                {"LockDelay", Milliseconds(spec.lock_delay)},
+                                {"Behavior", spec.behavior}};
+  if (!spec.ends_with_node) wanted["NodeChecks"] = boost::json::array();
   KONSUL_ASSIGN_OR_RETURN(const http::Response reply,
                           api.Call("PUT", "/v1/session/create", {},
                                    boost::json::serialize(boost::json::value(wanted))));
@@ -54,10 +55,10 @@ absl::StatusOr<std::string> MakeSession(Api& api, const SessionSpec& spec) {
   return id;
 }
 
-absl::Status KeepSession(Api& api, const std::string& session, Duration ttl, Instant since) {
+absl::Status KeepSession(Api& api, const std::string& session, Duration lease, Instant since) {
   const env::Env& env = api.env();
-  Instant end = since + ttl;
-  Instant next = since + ttl / 3;
+  Instant end = since + lease;
+  Instant next = since + lease / 3;
   while (true) {
     KONSUL_RETURN_IF_ERROR(env.scheduler.SleepUntil(std::min(next, end)));
     const Instant sent = env.clock.Now();
@@ -68,16 +69,16 @@ absl::Status KeepSession(Api& api, const std::string& session, Duration ttl, Ins
     if (reply.ok() && reply->status == 404) {
       return absl::AbortedError(absl::StrCat("session ", session, " has ended"));
     }
-    next = env.clock.Now() + std::min(kRetry, ttl / 3);
+    next = env.clock.Now() + std::min(kRetry, lease / 12);
     if (reply.ok()) {
-      // The TTL counts from before the request was sent, so it ends here no later than on the
+      // The lease counts from before the request was sent, so it ends here no later than on the
       // server.
-      end = sent + ttl;
-      next = sent + ttl / 3;
+      end = sent + lease;
+      next = sent + lease / 3;
     }
   }
   return absl::AbortedError(
-      absl::StrCat("session ", session, " could not be renewed within its TTL"));
+      absl::StrCat("session ", session, " could not be renewed for ", Milliseconds(lease)));
 }
 
 absl::Status Obtain(Api& api, Claim& claim) {

@@ -16,16 +16,16 @@ struct SessionSpec {
   Duration ttl{};
   Duration lock_delay{};
   std::string behavior;
+  bool ends_with_node = true;  // is invalidated when its node's health check fails
 };
 
 // The new session's id.
 absl::StatusOr<std::string> MakeSession(Api& api, const SessionSpec& spec);
 
-// Renews the session, which was made or renewed at `since`, a third of its TTL apart. Returns when
-// it may have ended: because the server says so, or because it could not be renewed for a whole
-// TTL. Servers end sessions no earlier than that, and keep others away for the lock delay from then
-// on. Cancelled when the fiber is.
-absl::Status KeepSession(Api& api, const std::string& session, Duration ttl, Instant since);
+// Renews the session, which was made or renewed at `since`, a third of `lease` apart. `lease` is at
+// most its TTL. Returns when it may have ended: because the server says so, or because `lease` has
+// passed since the last successful renewal was sent. Cancelled when the fiber is.
+absl::Status KeepSession(Api& api, const std::string& session, Duration lease, Instant since);
 
 // Tries until the claim is ours. Errors of servers are waited out, as KeepSession sees to it that
 // the session is alive.

@@ -1,5 +1,6 @@
 #include <signal.h>
 
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <utility>
@@ -28,6 +29,8 @@ constexpr int kExitLost = 76;
 constexpr Duration kTtlMin = 10s;
 constexpr Duration kTtlMax = 24h;
 constexpr Duration kLockDelayMax = 60s;
+// A shorter lock delay leaves no time both to outlast a Raft election and to stop the command.
+constexpr Duration kProtectingDelayMin = 5s;
 
 struct Settings {
   std::string prefix;
@@ -36,7 +39,27 @@ struct Settings {
   uint64_t retries = 0;
   Duration timeout{};  // 0: without end
   SessionSpec session;
+  Duration lease{};       // from sending the last successful renewal until SIGTERM
+  Duration loss_grace{};  // from then until SIGKILL
 };
+
+// A holder that is cut off cannot see its session end, so its command must be dead before anyone
+// else can acquire the lock, at worst:
+//
+//   renewal sent, session invalidated     SIGTERM         SIGKILL   next holder
+//   |--------------- lease ------------------|-- loss_grace --|----------|
+//   |------------------------------ exclusive ---------------------------|
+//
+// Only the lock delay follows an invalidation, and semaphores have none. Without it, the session
+// must not depend on a health check, so that it lasts for its TTL.
+void PlanForLoss(Settings& settings) {
+  SessionSpec& session = settings.session;
+  const Duration delay = settings.places == 1 ? session.lock_delay : Duration::zero();
+  session.ends_with_node = delay >= kProtectingDelayMin;
+  const Duration exclusive = session.ends_with_node ? delay : session.ttl + delay;
+  settings.lease = std::min(session.ttl, exclusive * 3 / 5);
+  settings.loss_grace = std::min(kChildGrace, exclusive / 3);
+}
 
 absl::StatusOr<Duration> DurationOf(const flags::Parsed& parsed, const std::string& flag,
                                     const std::string& fallback, Duration low, Duration high) {
@@ -74,6 +97,7 @@ absl::StatusOr<Settings> SettingsOf(const flags::Parsed& parsed) {
                           DurationOf(parsed, "lock-delay", "15s", 0s, kLockDelayMax));
   settings.session.name = parsed.Get(
       "name", absl::StrCat("konsulctl lock ", prefix, " ", absl::StrJoin(settings.words, " ")));
+  PlanForLoss(settings);
   return settings;
 }
 
@@ -100,9 +124,8 @@ class LockRun {
     absl::StatusOr<Outcome> outcome;
     {
       fiber::Group fibers(api_.env().scheduler);
-      Spawn(fibers, "session", Event::kLost, [this, since](Api& api) {
-        return KeepSession(api, session_, settings_.session.ttl, since);
-      });
+      Spawn(fibers, "session", Event::kLost,
+            [this, since](Api& api) { return KeepSession(api, session_, settings_.lease, since); });
       fibers.Spawn("signals", [this] {
         while (true) {
           const absl::StatusOr<int> number = host_.NextSignal(Instant::Never());
@@ -181,10 +204,23 @@ class LockRun {
     lost_ = lost;
     if (lost)
       host_.PrintError(absl::StrCat("Lock lost, ending the command: ", event.status.message()));
+    fiber::Group stopping(api_.env().scheduler);
+    stopping.Spawn("kill", [this, lost] { KillAfterLoss(lost); });
     KONSUL_ASSIGN_OR_RETURN(const int code,
                             StopChild(api_.env(), *child_, SignalForCommand(event.number)));
     if (!lost) return Exited(code);
     return Outcome{"", "Error! The lock was lost while the command ran", kExitLost};
+  }
+
+  // The lock can also be lost while the command is being stopped for a signal.
+  void KillAfterLoss(bool lost) {
+    while (!lost) {
+      const absl::StatusOr<Event> event = events_.Pop();
+      if (!event.ok()) return;
+      lost = event->kind == Event::kLost;
+    }
+    const bool shortened = settings_.loss_grace < kChildGrace;
+    if (shortened && api_.env().Sleep(settings_.loss_grace).ok()) child_->Signal(SIGKILL);
   }
 
   Outcome Exited(int code) const {
@@ -253,9 +289,10 @@ Command LockCommand() {
       "KONSUL_LOCK_SESSION and, except with -n, a fencing token in KONSUL_LOCK_INDEX. The token\n"
       "increases with each holder; the protected resource should reject older tokens.\n\n"
       "If the lock is lost or not renewed in time, COMMAND and its descendants get SIGTERM,\n"
-      "then SIGKILL after 5 s. A signal that stops konsulctl does the same before the lock is\n"
-      "released (SIGINT is forwarded unchanged). Killing konsulctl kills them all, or only\n"
-      "COMMAND with -pass-stdin. Set -lock-delay longer than COMMAND can outlive the lock.\n\n"
+      "then SIGKILL after at most 5 s, before the lock delay ends. A renewal counts for 9 s by\n"
+      "default; to extend that, raise -lock-delay and -session-ttl. A signal that stops\n"
+      "konsulctl also stops COMMAND before the lock is released (SIGINT is forwarded unchanged).\n"
+      "Killing konsulctl kills them all, or only COMMAND with -pass-stdin.\n\n"
       "Exit code: COMMAND's own, or 128+N if signal N ended it; 1 and 2 as for other commands;\n"
       "75 if -timeout expired; 76 if the lock was lost.",
       {{"n", Kind::kString, "N", "Maximum concurrent holders. Default: 1."},

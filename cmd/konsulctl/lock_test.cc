@@ -232,20 +232,67 @@ TEST_F(LockTest, ACommandThatDoesNotListenIsKilled) {
   EXPECT_EQ(outcome->code, 76);
 }
 
-TEST_F(LockTest, ASilentServerEndsTheCommandWithinTheTtl) {
-  StartLock({"-session-ttl=10s", "-monitor-retry=1000", "p", "work"});
-  world.RunFor(8s);
-  ASSERT_EQ(host.started.size(), 1u);
-  EXPECT_EQ(locks.renewals, 2);
+struct CutOff {
+  std::vector<std::string> flags;
+  bool ends_with_node = false;
+  Duration lease{};      // from the last renewal until SIGTERM
+  Duration exclusive{};  // from then until another process can hold the lock
+};
+
+class CutOffTest : public LockTest, public ::testing::WithParamInterface<CutOff> {};
+
+TEST_P(CutOffTest, TheCommandIsDeadBeforeAnotherCanAcquire) {
+  host.polite = false;
+  std::vector<std::string> args = GetParam().flags;
+  args.insert(args.end(), {"-monitor-retry=1000", "p", "work"});
+  StartLock(args);
+  while (locks.renewals < 2) world.RunFor(10ms);
+  EXPECT_EQ(absl::StrContains(locks.created[0], R"("NodeChecks":[])"), !GetParam().ends_with_node);
   locks.silent = true;
-  world.RunFor(8s);
-  EXPECT_TRUE(host.children[0]->signals.empty()) << "the last renewal was 6.7 s after the start";
-  world.RunFor(2s);
-  EXPECT_THAT(host.children[0]->signals, ElementsAre(SIGTERM))
-      << "from 10 s after the last renewal on it may be another's";
+  world.RunFor(GetParam().lease - 100ms);
+  EXPECT_THAT(host.children[0]->signals, ElementsAre());
+  world.RunFor(200ms);
+  EXPECT_THAT(host.children[0]->signals, ElementsAre(SIGTERM));
+  world.RunFor(GetParam().exclusive - GetParam().lease - 300ms);
+  EXPECT_THAT(host.children[0]->signals, ElementsAre(SIGTERM, SIGKILL));
   world.RunFor(20s);
   ASSERT_TRUE(outcome);
   EXPECT_EQ(outcome->code, 76);
+}
+
+INSTANTIATE_TEST_SUITE_P(
+    Timings, CutOffTest,
+    ::testing::Values(CutOff{{}, true, 9s, 15s}, CutOff{{"-session-ttl=1h"}, true, 9s, 15s},
+                      CutOff{{"-lock-delay=5s"}, true, 3s, 5s},
+                      CutOff{{"-lock-delay=60s", "-session-ttl=10s"}, true, 10s, 60s},
+                      CutOff{{"-lock-delay=0s", "-session-ttl=10s"}, false, 6s, 10s},
+                      CutOff{{"-n=2", "-lock-delay=60s"}, false, 9s, 15s}));
+
+TEST_F(LockTest, ALossShortensTheGraceAfterASignal) {
+  host.polite = false;
+  StartLock({"-lock-delay=5s", "p", "work"});
+  world.RunFor(1100ms);
+  ASSERT_EQ(locks.renewals, 1);
+  locks.silent = true;
+  world.RunFor(2s);
+  host.signals.TryPush(SIGTERM);
+  world.RunFor(2800ms);
+  EXPECT_THAT(host.children[0]->signals, ElementsAre(SIGTERM, SIGKILL));
+  world.RunFor(2min);
+  EXPECT_TRUE(outcome);
+}
+
+TEST_F(LockTest, AFailoverDoesNotInterruptTheShortestLease) {
+  StartLock({"-lock-delay=5s", "p", "work"});
+  world.RunFor(1900ms);
+  locks.failing = 1000;
+  world.RunFor(1s);
+  locks.failing = 0;
+  world.RunFor(20s);
+  EXPECT_THAT(host.children[0]->signals, ElementsAre());
+  host.children[0]->Exit(0);
+  world.RunFor(2s);
+  EXPECT_EQ(outcome->code, 0);
 }
 
 TEST_F(LockTest, AServersShortTroubleIsRiddenOut) {
@@ -355,6 +402,21 @@ TEST_F(LockTest, ADeadHoldersPlaceIsFree) {
 TEST_F(LockTest, AllContendersMustAgreeOnTheLimit) {
   locks.keys["p/.lock"] = {.value = R"({"Limit":3,"Holders":{}})", .flags = 0xe0f69a2baa414de0};
   EXPECT_THAT(Run({"lock", "-n=2", "p", "work"}).error, HasSubstr("has 3 places, not 2"));
+}
+
+TEST_F(LockTest, AnUnmarkedReplayOfAnAcquireIsNotBelieved) {
+  http::Response check = http::Response::Json(409, "{}");
+  StopServing();
+  Serve([&](const http::Request& request) {
+    return request.HasQuery("consistent") ? check : Json("true");
+  });
+  const std::vector<std::string> put = {"kv", "put", "-acquire", "-session=s", "-idempotency-key=k",
+                                        "a"};
+  EXPECT_THAT(Run(put).error, HasSubstr("Did not acquire lock"));
+  check = http::Response::Text(500, "No cluster leader");
+  EXPECT_THAT(Run(put).error, HasSubstr("whether its lock is held is unknown"));
+  check = Json("{}");
+  EXPECT_EQ(Run(put).out, "Success! Lock acquired on: a\n");
 }
 
 TEST_F(LockTest, WrongUse) {
