@@ -15,7 +15,7 @@ var (
 	ErrOutcomeUnknown = errors.New("konsul: outcome unknown")
 	// ErrPermissionDenied matches an [APIError] with status 403.
 	ErrPermissionDenied = errors.New("konsul: permission denied")
-	// ErrLockLost means that a [Lock] is no longer held.
+	// ErrLockLost means that a [Lock], or a lock that an exactly-once write acquired, is no longer held.
 	ErrLockLost = errors.New("konsul: lock lost")
 	// ErrInvalid means that an argument or setting is invalid.
 	ErrInvalid = errors.New("konsul: invalid argument")

@@ -184,7 +184,7 @@ func (l *Lock) acquire(ctx context.Context) (err error) {
 func (l *Lock) watch() *Watch[*KVEntry] {
 	q := l.c.KV.key(l.key, []Param{Consistent()})
 	q.request.Timeout = l.timeout
-	return q.watch(WatchOptions{Wait: min(l.options.TTL, 30*time.Second)})
+	return q.watch(WatchOptions{Wait: min(l.options.TTL, 30*time.Second), OnError: func(error) {}})
 }
 
 func (l *Lock) write(ctx context.Context, verb string, idempotent bool) (bool, error) {

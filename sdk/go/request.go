@@ -69,14 +69,22 @@ func (c *Client) Do(ctx context.Context, r Request) (*Response, error) {
 }
 
 func (c *Client) do(ctx context.Context, mode retryMode, r Request) (response *Response, err error) {
-	if c.config.ExactlyOnce && mode == unsafeWrite && takesKey(r) {
-		return c.exactlyOnce(ctx, r)
+	addsKey := c.config.ExactlyOnce && mode == unsafeWrite && takesKey(r)
+	if addsKey {
+		response, err = c.exactlyOnce(ctx, r)
+	} else {
+		err = c.retry(ctx, mode, func(ctx context.Context, agent int) (err error) {
+			response, err = c.attempt(ctx, agent, r)
+			return err
+		})
 	}
-	err = c.retry(ctx, mode, func(ctx context.Context, agent int) (err error) {
-		response, err = c.attempt(ctx, agent, r)
-		return err
-	})
-	return response, err
+	if err == nil && mode != readOnly && (addsKey || hasKey(r)) {
+		err = c.confirmLocks(ctx, r, response)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return response, nil
 }
 
 // JSON is like [Client.Do], but encodes in as the body and decodes a 2xx response into out.

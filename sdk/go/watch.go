@@ -3,6 +3,9 @@ package konsul
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
+	"log/slog"
 	"maps"
 	"strconv"
 	"sync/atomic"
@@ -11,13 +14,16 @@ import (
 
 const minWatchInterval = 100 * time.Millisecond
 
+var errNoLeader = errors.New("the server has no leader, so its data may be outdated")
+
 // WatchOptions configures a [Watch].
 type WatchOptions struct {
 	// Cursor resumes after the event with this Index. With 0, the first event is the current state.
 	Cursor uint64
 	// Wait limits one blocking query, and so the time to notice a silent agent. The default is 30 s.
 	Wait time.Duration
-	// OnError, if set, is called with each failure that the watch retries.
+	// OnError is called with each failure that the watch retries, and for each stale read from a
+	// server without a leader. Without it, the first of each outage is logged with [slog.Warn].
 	OnError func(error)
 }
 
@@ -36,6 +42,7 @@ type Watch[T any] struct {
 	query[T]
 	options WatchOptions
 	cursor  atomic.Uint64
+	outage  atomic.Pointer[error]
 	synced  bool // the last read succeeded, so the cursor is not in the agent's future
 	last    time.Time
 }
@@ -53,8 +60,26 @@ func (q query[T]) watch(options WatchOptions) *Watch[T] {
 // Cursor returns the Index of the last event. It may be called concurrently with Next.
 func (w *Watch[T]) Cursor() uint64 { return w.cursor.Load() }
 
-// Next waits for the next event. It retries transient failures indefinitely, and returns an error
-// only if ctx ends, the client is closed or an agent refuses the query.
+// Err returns [ErrUnavailable] with its cause while the last event may be outdated: from a failure that
+// OnError reports until the next successful read. It may be called concurrently with Next.
+func (w *Watch[T]) Err() error {
+	if cause := w.outage.Load(); cause != nil {
+		return fmt.Errorf("%w: %w", ErrUnavailable, *cause)
+	}
+	return nil
+}
+
+func (w *Watch[T]) report(cause error) {
+	first := w.outage.Swap(&cause) == nil
+	if w.options.OnError != nil {
+		w.options.OnError(cause)
+	} else if first {
+		slog.Warn("konsul: watch is not current; retrying", "path", w.request.Path, "error", cause)
+	}
+}
+
+// Next waits for the next event. It retries transient failures indefinitely, which [Watch.Err] shows,
+// and returns an error only if ctx ends, the client is closed or an agent refuses the query.
 func (w *Watch[T]) Next(ctx context.Context) (Event[T], error) {
 	if w.err != nil {
 		return Event[T]{}, w.err
@@ -77,14 +102,17 @@ func (w *Watch[T]) Next(ctx context.Context) (Event[T], error) {
 			w.c.failOver(agent)
 			failures++
 			pause = w.c.backoff(failures, f)
-			if w.options.OnError != nil {
-				w.options.OnError(f.cause)
-			}
+			w.report(f.cause)
 			continue
 		} else if err != nil {
 			return Event[T]{}, err
 		}
 		index, cursor := max(response.Index, 1), w.Cursor()
+		if response.Header.Get("X-Consul-KnownLeader") == "false" {
+			w.report(errNoLeader)
+		} else if index >= cursor || confirming {
+			w.outage.Store(nil)
+		}
 		if index > cursor || index < cursor && confirming {
 			value, err := w.decode(response)
 			if err != nil {

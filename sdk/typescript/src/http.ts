@@ -6,11 +6,13 @@ import {
   APIError,
   isUntrusted,
   KonsulError,
+  LockLost,
   OutcomeUnknown,
   PermissionDenied,
   Unavailable,
 } from './errors.js';
 import { Login } from './login.js';
+import { lockChecks, stillHeld } from './replay.js';
 import { APIResponse, type RequestOptions } from './request.js';
 import { duration, now, Scope, sleep } from './signals.js';
 import type { Transport } from './transport.js';
@@ -72,11 +74,30 @@ export class Http {
   }
 
   async send(method: string, path: string, call: Call = {}): Promise<APIResponse> {
-    const read = method === 'GET' || method === 'HEAD';
     // Locks resolve unknown outcomes themselves.
     const needsKey =
       KEYED.test(`${method} ${path}`) && !call.idempotent && !call.query?.['acquire'];
     const key = this.#options.exactlyOnce && needsKey ? newKey() : '';
+    const response = await this.#retry(method, path, call, key);
+    if (key && path === '/v1/txn' && response.status === 200) await this.#confirm(call, response);
+    return response;
+  }
+
+  async #confirm(write: Call, response: APIResponse): Promise<void> {
+    const json = lockChecks(write);
+    if (json.length === 0) return;
+    const query = { ...write.query, stale: undefined, consistent: true };
+    const call = { ...write, query, json, idempotent: true, accept: [409] };
+    const current = await this.#retry('PUT', '/v1/txn', call, '').catch((error: unknown) => {
+      throw new OutcomeUnknown(error);
+    });
+    if (!stillHeld(response, current)) {
+      throw new LockLost('the write was applied, but its lock has since been lost');
+    }
+  }
+
+  async #retry(method: string, path: string, call: Call, key: string): Promise<APIResponse> {
+    const read = method === 'GET' || method === 'HEAD';
     let request = this.#prepare(method, path, call, key);
     const scope = new Scope([call.signal, call.cleanup ? this.#closed.signal : this.closing]);
     const repeatable = read || !!call.idempotent;

@@ -4,7 +4,7 @@ import { APIError, TxnError } from './errors.js';
 import type { Call, Http } from './http.js';
 import { common, type CallOptions, type ReadOptions } from './request.js';
 import type { Schemas } from './schemas.js';
-import { Watch, type Indexed, type WatchOptions } from './watch.js';
+import { indexed, Watch, type Indexed, type WatchOptions } from './watch.js';
 
 /** A key with its decoded value. */
 export interface KVEntry extends Required<
@@ -40,11 +40,11 @@ async function readList<T>(http: Http, path: string, call: Call): Promise<Indexe
     ...call,
     accept: unclean ? [404, 301, 0] : [404],
   });
-  if (response.status === 200) return { value: response.json<T[]>(), index: response.index };
-  if (response.status !== 404) return { value: [], index: response.index ?? 0n };
+  if (response.status === 200) return indexed(response.json<T[]>(), response);
+  if (response.status !== 404) return { ...indexed([], response), index: response.index ?? 0n };
   // A missing key has no body, unlike a wrong base path or a missing namespace.
   if (response.body.length > 0) throw new APIError(404, response.text().trim());
-  return { value: [], index: response.index };
+  return indexed([], response);
 }
 
 export async function readKey(
@@ -52,8 +52,8 @@ export async function readKey(
   key: string,
   call: Call,
 ): Promise<Indexed<KVEntry | null>> {
-  const { value, index } = await readList<Schemas['KvEntry']>(http, keyPath(key), call);
-  return { value: value[0] ? toEntry(value[0]) : null, index };
+  const list = await readList<Schemas['KvEntry']>(http, keyPath(key), call);
+  return { ...list, value: list.value[0] ? toEntry(list.value[0]) : null };
 }
 
 /** The key-value store. */
@@ -148,7 +148,7 @@ export class KV {
   async #list(prefix: string, call: Call): Promise<Indexed<KVEntry[]>> {
     const recursive = { ...call, query: { ...call.query, recurse: true } };
     const list = await readList<Schemas['KvEntry']>(this.#http, prefixPath(prefix), recursive);
-    return { value: list.value.map(toEntry), index: list.index };
+    return { ...list, value: list.value.map(toEntry) };
   }
 
   #put(key: string, value: Value, cas: bigint | undefined, options: PutOptions): Promise<boolean> {

@@ -17,6 +17,8 @@ import { duration, now, Scope, sleep } from './signals.js';
 const LOCK_FLAGS = 0x2ddccbc058a50c18n;
 /** The end of a lock delay wakes no blocking query. */
 const POLL_INTERVAL = 250;
+/** Renewals decide whether an outage costs the lock. */
+const ignore = () => {};
 
 /** `signal` cancels only the acquisition. */
 export interface LockOptions extends CallOptions {
@@ -85,6 +87,7 @@ export class Lock {
     for await (const { value } of this.#kv.watchKey(this.key, {
       ...this.#where,
       signal: this.signal,
+      onError: ignore,
     })) {
       if (value?.Session !== this.session) this.#lease.lose('the session no longer holds the key');
     }
@@ -140,7 +143,7 @@ export async function acquire(
       }
       if (!wait && (entry?.Session || lease.release)) return null;
       if (entry?.Session) {
-        for await (const { value } of kv.watchKey(key, { ...where, signal })) {
+        for await (const { value } of kv.watchKey(key, { ...where, signal, onError: ignore })) {
           if (value?.Session !== entry.Session) break;
         }
         continue;

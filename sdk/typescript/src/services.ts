@@ -3,7 +3,7 @@ import { escapeName } from './encoding.js';
 import type { Call, Http } from './http.js';
 import { common, type CallOptions, type ReadOptions } from './request.js';
 import type { Schemas } from './schemas.js';
-import { Watch, type Indexed, type WatchOptions } from './watch.js';
+import { indexed, Watch, type Indexed, type WatchOptions } from './watch.js';
 
 export interface ServiceOptions extends ReadOptions {
   /** Returns only the instances that have all of these tags. */
@@ -78,7 +78,7 @@ export class Health {
     const query = { ...call.query, tag: tags, filter, passing };
     const path = `/v1/health/service/${escapeName(name)}`;
     const response = await this.#http.send('GET', path, { ...call, query });
-    return { value: response.json(), index: response.index };
+    return indexed(response.json<Schemas['Instance'][]>(), response);
   }
 }
 

@@ -1,7 +1,7 @@
 import { uint64 } from './encoding.js';
 import { KonsulError, Unavailable } from './errors.js';
 import type { Call, Http } from './http.js';
-import { common, type ReadOptions } from './request.js';
+import { common, type APIResponse, type ReadOptions } from './request.js';
 import { duration, now, Scope, sleep } from './signals.js';
 
 const MIN_INTERVAL = 100;
@@ -11,7 +11,10 @@ export interface WatchOptions extends ReadOptions {
   cursor?: bigint;
   /** The duration of one blocking query in milliseconds. Default: 30,000. */
   wait?: number;
-  /** Reports the failures that the watch retries. */
+  /**
+   * Reports each failure that the watch retries, and each stale read from a server without a leader.
+   * Without it, the first of each outage goes to `console.warn`.
+   */
   onError?: (error: Error) => void;
 }
 
@@ -27,6 +30,11 @@ export interface WatchEvent<T> {
 export interface Indexed<T> {
   value: T;
   index: bigint | undefined;
+  leaderless: boolean;
+}
+
+export function indexed<T>(value: T, { index, headers }: APIResponse): Indexed<T> {
+  return { value, index, leaderless: headers.get('X-Consul-KnownLeader') === 'false' };
 }
 
 /**
@@ -40,6 +48,7 @@ export class Watch<T> implements AsyncIterable<WatchEvent<T>> {
   readonly #wait: number;
   readonly #closed = new AbortController();
   #cursor: bigint;
+  #error: Unavailable | undefined;
 
   /** @internal */
   constructor(http: Http, read: (call: Call) => Promise<Indexed<T>>, options: WatchOptions) {
@@ -55,6 +64,11 @@ export class Watch<T> implements AsyncIterable<WatchEvent<T>> {
     return this.#cursor;
   }
 
+  /** The failure because of which the last event may be outdated, until the next successful read. */
+  get error(): Unavailable | undefined {
+    return this.#error;
+  }
+
   close(): void {
     this.#closed.abort();
   }
@@ -68,6 +82,13 @@ export class Watch<T> implements AsyncIterable<WatchEvent<T>> {
     } finally {
       scope.end();
     }
+  }
+
+  #report(error: Unavailable): void {
+    const first = !this.#error;
+    this.#error = error;
+    if (this.#options.onError) this.#options.onError(error);
+    else if (first) console.warn(`konsul: a watch is not current; retrying: ${error.message}`);
   }
 
   async *#events(signal: AbortSignal): AsyncGenerator<WatchEvent<T>, void> {
@@ -89,7 +110,7 @@ export class Watch<T> implements AsyncIterable<WatchEvent<T>> {
         result = await this.#read(call);
       } catch (error) {
         if (!(error instanceof Unavailable)) throw error;
-        this.#options.onError?.(error);
+        this.#report(error);
         nextRead = Math.max(nextRead, now() + this.#http.backoff(++failures, error.cause));
         mode = 'immediate';
         continue;
@@ -107,6 +128,8 @@ export class Watch<T> implements AsyncIterable<WatchEvent<T>> {
         continue;
       }
       mode = 'blocking';
+      if (result.leaderless) this.#report(new Unavailable('the server has no leader'));
+      else this.#error = undefined;
       if (index === this.#cursor) continue;
       this.#cursor = index;
       yield { value: result.value, index, reset };

@@ -1,5 +1,5 @@
 // Scenarios of locks and leader election.
-import { KonsulError, LockLost, text, TxnError, type Client } from '@konsul/sdk';
+import { KonsulError, LockLost, OutcomeUnknown, text, TxnError, type Client } from '@konsul/sdk';
 import { check, equal, increasing, rejects, sleep, until, type Scenarios } from './support.js';
 
 const sessions = async (client: Client) => (await client.session.list()).map((each) => each.ID);
@@ -93,6 +93,29 @@ export const locks: Scenarios = {
     const busy = await other.lock(`${t.name}/busy`, { ttl: 1000 });
     for (const end = performance.now() + 1000; performance.now() < end;);
     equal(busy.held, false);
+  },
+
+  async 'replayed-lock'(t) {
+    const { kv, session } = t.proxied({ exactlyOnce: true, retryFor: 0 });
+    const lock = { Verb: 'lock', Key: t.name, Session: await session.create({ TTL: '1m' }) };
+    const unlock = { ...lock, Verb: 'unlock' };
+    await t.fault({ action: 'drop', match: 'PUT', count: 1 });
+    const first = (await kv.txn([lock]))[0]!;
+    equal(first.ModifyIndex, (await kv.get(t.name))?.ModifyIndex);
+    const KV = { Key: t.name, CreateIndex: Number(first.CreateIndex), LockIndex: 1 };
+    const body = JSON.stringify({ Results: [{ KV }] });
+    for (const change of [unlock, lock]) {
+      await kv.txn([change]);
+      await t.fault({ action: 'respond', match: 'PUT', count: 1, status: 200, body });
+      await rejects(kv.txn([lock]), LockLost);
+    }
+    await kv.txn([lock, unlock]);
+    await t.fault({
+      action: 'respond',
+      match: 'PUT /v1/txn?consistent',
+      body: 'No cluster leader',
+    });
+    await rejects(kv.txn([lock]), OutcomeUnknown);
   },
 
   async election(t) {

@@ -150,7 +150,8 @@ const scenarios: Scenarios = {
       console.log(timers, (await pending).filter((each) => each.reason).length);`;
     const args = ['--input-type=module', '--eval', program];
     const output = await promisify(execFile)(process.execPath, args, { timeout: 25_000 });
-    assert.deepEqual({ ...output }, { stdout: '[] 2\n', stderr: '' });
+    assert.equal(output.stdout, '[] 2\n');
+    assert.match(output.stderr, /^konsul: a watch is not current; .*ECONNREFUSED.*\n$/);
     assert.equal(await t.client().leader(t.name), null);
   },
 };

@@ -48,6 +48,22 @@ export const watches: Scenarios = {
     await Promise.all(all.map(({ done }) => done));
   },
 
+  async 'watch-outage'(t) {
+    const errors: Error[] = [];
+    const onError = (error: Error) => errors.push(error);
+    const watch = t.proxied().kv.watchKey(t.name, { onError, wait: 200, consistency: 'stale' });
+    const { events } = collect(watch);
+    await until('the initial state', () => events.length === 1);
+    const headers = { 'X-Consul-Index': `${watch.cursor}`, 'X-Consul-KnownLeader': 'false' };
+    for (const response of [{ body: 'No cluster leader' }, { status: 404, headers }]) {
+      await t.fault({ action: 'respond', match: 'GET', ...response });
+      await until('the report', () => watch.error && watch.error === errors.at(-1));
+      await t.control('heal');
+      await until('the recovery', () => !watch.error);
+    }
+    equal(events.length, 1);
+  },
+
   async 'watch-cursor'(t) {
     const { kv } = t.proxied();
     await kv.put(t.name, 'old');

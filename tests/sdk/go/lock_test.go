@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
+	"net/url"
 	"slices"
 	"sync"
 	"time"
@@ -125,6 +127,33 @@ func lockLoss(s *scenario) {
 	s.equal(third.Err(), nil)
 	s.is(errorOf(third.Txn(s.ctx, konsul.KVOp{Verb: "delete", Key: data})), konsul.ErrLockLost)
 	s.equal(string(s.get(data).Value), "held")
+}
+
+func replayedLock(s *scenario) {
+	c, key := s.proxied(konsul.Config{ExactlyOnce: true, RetryFor: time.Millisecond}), s.prefix+"a lock"
+	session := must(s.admin.Session.Create(s.ctx, api.SessionRequest{TTL: "1m"}))
+	lock, unlock := konsul.KVOp{Verb: "lock", Key: key, Session: session}, konsul.KVOp{Verb: "unlock", Key: key, Session: session}
+	s.control("fault", object{"action": "drop", "match": "PUT", "count": 1})
+	first := must(c.KV.Txn(s.ctx, lock))[0]
+	s.equal(first.ModifyIndex, s.get(key).ModifyIndex)
+	replay := fmt.Sprintf(`{"Results":[{"KV":{"Key":%q,"CreateIndex":%d,"LockIndex":1}}]}`, key, first.CreateIndex)
+	for _, change := range []konsul.KVOp{unlock, lock} {
+		must(c.KV.Txn(s.ctx, change))
+		s.respond("PUT", 1, 200, replay, nil)
+		s.is(errorOf(c.KV.Txn(s.ctx, lock)), konsul.ErrLockLost)
+	}
+	must(c.KV.Txn(s.ctx, lock, unlock))
+
+	// With the caller's own key.
+	acquire := konsul.Request{Method: "PUT", Path: "/v1/kv/" + konsul.Escape(key), Query: url.Values{"acquire": {session}},
+		Header: http.Header{"Idempotency-Key": {session}}}
+	must(c.Do(s.ctx, acquire))
+	s.equal(must(c.Do(s.ctx, acquire)).Header.Get("Idempotent-Replayed"), "true")
+	must(c.KV.Txn(s.ctx, unlock))
+	s.is(errorOf(c.Do(s.ctx, acquire)), konsul.ErrLockLost)
+
+	s.respond("consistent", 100, 500, "No cluster leader", nil)
+	s.is(errorOf(c.KV.Txn(s.ctx, lock)), konsul.ErrOutcomeUnknown)
 }
 
 func election(s *scenario) {

@@ -28,6 +28,7 @@ var scenarios = map[string]func(*scenario){
 	"exactly-once":   exactlyOnce,
 	"watch-failover": watchFailover, "watch-cursor": watchCursor, "watch-limits": watchLimits,
 	"lock-exclusion": lockExclusion, "lock-unknown-outcome": lockUnknownOutcome, "lock-loss": lockLoss,
+	"replayed-lock": replayedLock, "watch-outage": watchOutage,
 	"election": election, "registration": registration,
 }
 

@@ -57,6 +57,26 @@ func watchFailover(s *scenario) {
 	check(s.admin.Catalog.Deregister(s.ctx, api.DeregisterRequest{Node: "go-watched"}))
 }
 
+func watchOutage(s *scenario) {
+	var failures atomic.Int64
+	options := konsul.WatchOptions{Wait: 200 * time.Millisecond, OnError: func(error) { failures.Add(1) }}
+	watch := s.proxied(konsul.Config{}).KV.WatchKey(s.prefix, options, konsul.Stale())
+	index := must(watch.Next(s.ctx)).Index
+	ctx, cancel := context.WithCancel(s.ctx)
+	result := background(func() (any, error) { return watch.Next(ctx) })
+	for status, body := range map[int]string{500: "No cluster leader", 404: ""} {
+		s.equal(watch.Err(), nil)
+		before := failures.Load()
+		s.respond("GET", 1000, status, body, object{"X-Consul-Index": fmt.Sprint(index), "X-Consul-KnownLeader": "false"})
+		s.eventually("the report", func() bool { return failures.Load() > before })
+		s.is(watch.Err(), konsul.ErrUnavailable)
+		s.control("heal", nil)
+		s.eventually("the recovery", func() bool { return watch.Err() == nil })
+	}
+	cancel()
+	s.is(errorOf(result()), context.Canceled)
+}
+
 func watchCursor(s *scenario) {
 	c, key := s.proxied(konsul.Config{}), s.prefix+"k"
 	s.put(key, "first")

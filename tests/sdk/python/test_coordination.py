@@ -1,11 +1,22 @@
 """Shared scenarios for watches, locks and registration. A test is named after its scenario."""
 
 import asyncio
+import json
 import os
 import subprocess
 import time
 
-from konsul import APIError, KonsulError, KVOp, LockLost, Login, PermissionDenied, TxnError, Unavailable
+from konsul import (
+    APIError,
+    KonsulError,
+    KVOp,
+    LockLost,
+    Login,
+    OutcomeUnknown,
+    PermissionDenied,
+    TxnError,
+    Unavailable,
+)
 from support import DEAD, ENV, PROXIES, SERVERS, Case, control, eventually, leader_first, requests
 
 LOGIN = Login(ENV["SDK_AUTH_METHOD"], bearer_token_file=ENV["SDK_BEARER_FILE"])
@@ -47,6 +58,22 @@ class Watches(Case):
             self.assertGreater(len(indexes), 1)
             self.assertEqual(indexes, sorted(set(indexes)))
         await self.admin.catalog.deregister({"Node": key})
+
+    async def test_watch_outage(self):
+        client, errors = self.client(PROXIES), []
+        for start in (client.kv.watch_key, client.kv.watch_prefix, client.health.watch_service):
+            watch = start(self.key, wait=0.2, on_error=errors.append)
+            await watch.next(20)
+            self.assertIsNone(watch.error)
+            await control("fault", action="respond", body="No cluster leader")
+            with self.assertRaises(TimeoutError):
+                await watch.next(1)
+            self.assertIsInstance(watch.error, Unavailable)
+            self.assertIs(errors[-1], watch.error)
+            await control("heal")
+            with self.assertRaises(TimeoutError):
+                await watch.next(1)
+            self.assertIsNone(watch.error)
 
     async def test_watch_cursor(self):
         kv = self.client(PROXIES).kv
@@ -164,6 +191,26 @@ class Locks(Case):
             with self.assertRaises(LockLost):
                 await holder.txn([KVOp("set", data, "2")])
         self.assertEqual((await self.admin.kv.get(data)).value, b"1")
+
+    async def test_replayed_lock(self):
+        kv = self.client(PROXIES, exactly_once=True, retry_for=0).kv
+        session = await self.admin.session.create({"TTL": "1m"})
+        lock, unlock = (KVOp(verb, self.key, session=session) for verb in ("lock", "unlock"))
+        await control("fault", action="drop", match="PUT", count=1)
+        (first,) = await kv.txn([lock])
+        self.assertEqual(first.modify_index, (await kv.get(self.key)).modify_index)
+        entry = {"Key": self.key, "Flags": 0, "Value": None, "CreateIndex": first.create_index,
+                 "ModifyIndex": first.modify_index, "LockIndex": 1}
+        replay = json.dumps({"Results": [{"KV": entry}]})
+        for change in (unlock, lock):
+            await kv.txn([change])
+            await control("fault", action="respond", match="PUT", count=1, status=200, body=replay)
+            with self.assertRaises(LockLost):
+                await kv.txn([lock])
+        await kv.txn([lock, unlock])
+        await control("fault", action="respond", match="consistent", body="No cluster leader")
+        with self.assertRaises(OutcomeUnknown):
+            await kv.txn([lock])
 
     async def test_election(self):
         addresses = await leader_first()

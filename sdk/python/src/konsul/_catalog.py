@@ -1,10 +1,11 @@
 """Catalog, health, session and agent endpoints."""
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import Any, Literal, cast
 
 from . import types
 from ._core import Core
+from ._errors import Unavailable
 from ._http import Params, Request, Response, encode, escape
 from ._watch import AsyncWatch
 
@@ -57,12 +58,13 @@ class AsyncHealth:
         return list(await read(self._core, f"/v1/health/service/{escape(name)}", params))
 
     def watch_service(self, name: str, *, passing: bool = False, tags: Sequence[str] = (),
-                      filter: str | None = None, cursor: int = 0,
-                      wait: float = 30) -> AsyncWatch[list[types.Instance]]:
-        """Watches the result of `service`. With cursor 0, the first event is the current state."""
+                      filter: str | None = None, cursor: int = 0, wait: float = 30,
+                      on_error: Callable[[Unavailable], object] | None = None,
+                      ) -> AsyncWatch[list[types.Instance]]:
+        """Watches the result of `service`. The other options are those of `kv.watch_key`."""
         params: Params = {"passing": passing, "tag": tags, "filter": filter}
         request = Request("GET", f"/v1/health/service/{escape(name)}", params)
-        return AsyncWatch(self._core, request, Response.json, cursor, wait)
+        return AsyncWatch(self._core, request, Response.json, cursor, wait, on_error)
 
 
 class AsyncSessions:

@@ -13,9 +13,19 @@ from typing import Any
 import httpx
 
 from ._config import TLS, Login, basic_auth, ssl_context, variable
-from ._errors import TRANSIENT, APIError, Closed, OutcomeUnknown, PermissionDenied, Unavailable
+from ._errors import (
+    TRANSIENT,
+    APIError,
+    Closed,
+    KonsulError,
+    LockLost,
+    OutcomeUnknown,
+    PermissionDenied,
+    Unavailable,
+)
 from ._http import Params, Request, Response, check
 from ._login import LoginToken
+from ._replay import lock_check, still_held
 from ._tasks import race
 
 log = logging.getLogger("konsul")
@@ -90,6 +100,18 @@ class Core:
     async def send(self, request: Request, retry_for: float | None = None,
                    agent: int | None = None) -> Response:
         """Retries where that is safe, on the next agent unless `agent` is given."""
+        response = await self._retry(request, retry_for, agent)
+        keyed = self._exactly_once and request.takes_key
+        if keyed and response.status == 200 and (read := lock_check(request)):
+            try:
+                current = await self._retry(read, retry_for, agent)
+            except KonsulError as error:
+                raise OutcomeUnknown(f"the write was applied, but a lock may be lost: {error}") from error
+            if not still_held(response, current):
+                raise LockLost("the write was applied, but its lock has since been lost")
+        return response
+
+    async def _retry(self, request: Request, retry_for: float | None, agent: int | None) -> Response:
         # Blocking queries and renewals have their own timeout, and must not queue behind other requests.
         async with self._slots if request.timeout is None else contextlib.nullcontext():
             count = len(self.urls)

@@ -1,7 +1,7 @@
 """The KV store."""
 
 import builtins
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 from . import types
 from ._core import Core
@@ -18,7 +18,7 @@ from ._entries import (
     read_key,
     read_prefix,
 )
-from ._errors import TxnError
+from ._errors import TxnError, Unavailable
 from ._http import Params, Request, encode
 from ._watch import AsyncWatch
 
@@ -82,14 +82,21 @@ class AsyncKV:
             raise TxnError(reply["Errors"] or [])
         return [decode_entry(each["KV"]) for each in reply["Results"] or []]
 
-    def watch_key(self, key: str, *, cursor: int = 0, wait: float = 30) -> AsyncWatch[KVEntry | None]:
-        """Watches a key. With cursor 0, the first event is the current state. `wait` limits each query."""
-        return AsyncWatch(self._core, read_key(key, {}), one_entry, cursor, wait)
+    def watch_key(self, key: str, *, cursor: int = 0, wait: float = 30,
+                  on_error: Callable[[Unavailable], object] | None = None) -> AsyncWatch[KVEntry | None]:
+        """Watches a key. With cursor 0, the first event is the current state. `wait` limits each query.
 
-    def watch_prefix(self, prefix: str, *, cursor: int = 0,
-                     wait: float = 30) -> AsyncWatch[builtins.list[KVEntry]]:
+        `on_error` is called with each failure that the watch retries. It runs on the client's event loop,
+        so it must not block or call the client.
+        """
+        return AsyncWatch(self._core, read_key(key, {}), one_entry, cursor, wait, on_error)
+
+    def watch_prefix(self, prefix: str, *, cursor: int = 0, wait: float = 30,
+                     on_error: Callable[[Unavailable], object] | None = None,
+                     ) -> AsyncWatch[builtins.list[KVEntry]]:
         """Watches all keys with this prefix. The options are those of `watch_key`."""
-        return AsyncWatch(self._core, read_prefix(prefix, {"recurse": True}), all_entries, cursor, wait)
+        request = read_prefix(prefix, {"recurse": True})
+        return AsyncWatch(self._core, request, all_entries, cursor, wait, on_error)
 
     async def _write(self, method: str, key: str, params: Params, value: bytes | str = b"") -> bool:
         response = await self._core.send(Request(method, kv_path(key), params, as_bytes(value)))

@@ -33,12 +33,12 @@ class Event(Generic[T]):
 class AsyncWatch(Generic[T]):
     """Iterates over the states of a key, prefix or service, for one consumer. Rapid changes may be merged.
 
-    It retries failures without limit and raises permanent errors, such as `PermissionDenied`.
-    Iteration ends when the watch or its client is closed.
+    It retries failures without limit, which `error` and the `on_error` option report, and raises permanent
+    errors, such as `PermissionDenied`. Iteration ends when the watch or its client is closed.
     """
 
     def __init__(self, core: Core, request: Request, decode: Callable[[Response], T], cursor: int,
-                 wait: float) -> None:
+                 wait: float, on_error: Callable[[Unavailable], object] | None = None) -> None:
         """@private"""
         if cursor < 0 or wait <= 0:
             raise ValueError("cursor must not be negative, and wait must be positive")
@@ -47,6 +47,8 @@ class AsyncWatch(Generic[T]):
         self._decode = decode
         self._cursor = cursor
         self._wait = wait
+        self._on_error = on_error
+        self._error: Unavailable | None = None
         self._closed = asyncio.Event()
         self._blocking = False
         self._started = -MIN_INTERVAL
@@ -55,6 +57,11 @@ class AsyncWatch(Generic[T]):
     def cursor(self) -> int:
         """The index of the last event."""
         return self._cursor
+
+    @property
+    def error(self) -> Unavailable | None:
+        """The failure because of which the last event may be outdated, or None after a successful read."""
+        return self._error
 
     async def next(self, timeout: float | None = None) -> Event[T]:
         """Waits for the next event. Raises `Closed`, or TimeoutError after `timeout`."""
@@ -99,9 +106,13 @@ class AsyncWatch(Generic[T]):
                     response = await self._read({"consistent": True})
             except Unavailable as error:
                 log.warning("watch of %s failed; retrying: %s", self._request.path, error)
+                self._error = error
+                if self._on_error:
+                    self._on_error(error)
                 await asyncio.sleep(backoff.next(error) or 0)
                 continue
             self._blocking = True
+            self._error = None
             if response.index != self._cursor:
                 return Event(self._decode(response), response.index, response.index < self._cursor)
             backoff = Backoff(len(self._core.urls))
