@@ -31,10 +31,12 @@ std::vector<News> Gossip::Core::StateBeyond(Instant time, const std::vector<uint
   state.reserve(entries.size() - std::min(entries.size(), marks.size()));
   const auto add = [&](const Entry& entry) {
     const Member& member = entry.member;
-    if (known.contains(MarkOf(member)) || (withholds && IsOwnName(member.profile->name))) return;
+    if (known.contains(MarkOf(member))) return;
     const std::string& from = entry.suspicion ? entry.suspicion->accusers.front() : self->name;
     News& news = state.emplace_back(NewsOf(member, member.state, from));
     news.profile = member.profile;
+    // The other side can still refuse this node, but keeps any member that it knows by the name.
+    if (withholds && &entry == own) news.incarnation = 1;
     if (!IsUp(member.state)) news.age = std::max(time, now) - member.since;
   };
   ForEach(add, pause);

@@ -59,9 +59,9 @@ class Gossip {
                                 const Pause& pause = nullptr) const;
   void Merge(Instant now, std::vector<News> state, const Pause& pause = nullptr);
 
-  // Before any input: this node says nothing of itself until Claim. Others cannot tell a copy from
-  // a member that has moved, so the copy has to find out first. `has_moved`: its data directory was
-  // last used at another address.
+  // Before any input: until Claim, this node displaces no member with its name. Others cannot tell
+  // a copy from a member that has moved, so the copy has to find out first. `has_moved`: its data
+  // directory was last used at another address.
   void Withhold(bool has_moved);
   bool withholds() const;
   // After merging another member's state. Ends Withhold, unless another node has the name. Returns

@@ -98,7 +98,8 @@ void Gossip::Core::HandleNack(const Nack& nack) {
 }
 
 void Gossip::Core::HandlePing(const env::Endpoint& from, const Ping& ping, bool doubts) {
-  if (ping.name != self->name || own == nullptr) return;
+  // A node that withholds its news yields to a rival, so that one must not yield to it.
+  if (ping.name != self->name || own == nullptr || (withholds && conflict)) return;
   AskWhoIsBack(from);
   const Ack ack{ping.seq, position.coordinate()};
   if (!doubts && !leaving) return Send(from, ack);
