@@ -11,6 +11,7 @@
 #include "core/acl/tenancy.h"
 #include "core/api/namespaces.h"
 #include "core/filter/filter.h"
+#include "core/record/json_view.h"
 
 namespace konsul::acl {
 namespace {
@@ -41,7 +42,7 @@ absl::StatusOr<bool> Selects(const std::string& selector, const Claims& claims) 
 
 namespace {
 
-// Replaces each ${a.b} by that claim in lower case.
+// Replaces each ${a} or ${a.b} by that claim in lower case.
 absl::StatusOr<std::string> Interpolate(absl::string_view text, const Claims& claims) {
   std::string out;
   for (size_t begin = text.find("${"); begin != text.npos; begin = text.find("${")) {
@@ -49,16 +50,12 @@ absl::StatusOr<std::string> Interpolate(absl::string_view text, const Claims& cl
     if (end == text.npos) return Invalid("a ${ has no closing }");
     const absl::string_view name =
         absl::StripAsciiWhitespace(text.substr(begin + 2, end - begin - 2));
-    const size_t dot = std::min(name.find('.'), name.size());
-    const boost::json::value* group = claims.if_contains(std::string(name.substr(0, dot)));
-    const boost::json::value* claim =
-        group == nullptr || dot == name.size()
-            ? nullptr
-            : group->as_object().if_contains(std::string(name.substr(dot + 1)));
-    if (claim == nullptr || !claim->is_string())
+    const size_t dot = name.find('.');
+    record::JsonView claim(claims, name.substr(0, dot));
+    if (dot != name.npos) claim = claim[name.substr(dot + 1)];
+    if (!claim.Value().is_string())
       return Invalid(absl::StrCat("unknown variable \"", absl::Utf8SafeCEscape(name), "\""));
-    absl::StrAppend(&out, text.substr(0, begin),
-                    absl::AsciiStrToLower(std::string(claim->get_string())));
+    absl::StrAppend(&out, text.substr(0, begin), absl::AsciiStrToLower(claim.TextView()));
     text.remove_prefix(end + 1);
   }
   return absl::StrCat(out, text);

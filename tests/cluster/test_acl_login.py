@@ -14,6 +14,7 @@ import unittest
 
 from acl_support import ROOT, AclTest, Client, base64url, rules, unsigned_jwt
 from harness import wait_until
+from mock_aws import BEARER_TOKEN, aws_method, start_sts
 
 ISSUER = "https://issuer.invalid"
 REVIEWER = "reviewer-credential"
@@ -352,6 +353,24 @@ class Kubernetes(LoginTest):
         self.assert_refused("credential-of-the-web-pod", "untrusted API server", (500, 503))
         self.assertEqual(mock.requests, [])
         self.assertNotIn(REVIEWER, self.server.log() + str(self.root.get("/v1/acl/auth-methods")))
+
+
+class AwsIam(AclTest):
+    def test_binding_rules_use_claims_without_a_dot(self):
+        server = self.secured()
+        self.root.put("/v1/acl/auth-method", aws_method(start_sts(self)))
+
+        def bind(name):
+            return self.root.request("PUT", "/v1/acl/binding-rule",
+                                     {"AuthMethod": "aws", "BindType": "service", "BindName": name})
+        for name in ("${entity_name}", "id-${entity_id}", "${account_id}-${ entity_name }"):
+            self.assertEqual(bind(name).status, 200, name)
+        for name in ("${account_id.value}", "${entity_name.}", "${entity_nam}", "${entity_path}", "${}"):
+            self.assertIn(b"unknown variable", bind(name).body, name)
+        login = {"AuthMethod": "aws", "BearerToken": BEARER_TOKEN}
+        token = Client(server).call("POST", "/v1/acl/login", login)
+        self.assertEqual({each["ServiceName"] for each in token["ServiceIdentities"]},
+                         {"web", "id-aroa1", "123456789012-web"})
 
 
 if __name__ == "__main__":
