@@ -75,7 +75,7 @@ Context NewContext() {
   SSL_CTX_set_options(context.get(), SSL_OP_NO_RENEGOTIATION);
   // OpenSSL would otherwise prompt on the terminal for the passphrase of an encrypted key.
   SSL_CTX_set_default_passwd_cb(context.get(), [](char*, int, int, void*) { return 0; });
-  MatchIssuersByKey(*context);
+  ChooseIssuersAsGo(*SSL_CTX_get_cert_store(context.get()));
   ERR_clear_error();
   return context;
 }

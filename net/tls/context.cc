@@ -177,7 +177,7 @@ absl::StatusOr<Context> MakeContext(const PortSettings& settings, const Material
   SSL_CTX_set_ciphersuites(
       context.get(), "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256");
   KONSUL_RETURN_IF_ERROR(UseCiphers(*context, settings.cipher_suites));
-  MatchIssuersByKey(*context);
+  ChooseIssuersAsGo(*SSL_CTX_get_cert_store(context.get()));
   KONSUL_RETURN_IF_ERROR(UseMaterial(*context, settings, material));
   return context;
 }

@@ -7,8 +7,9 @@
 
 namespace konsul::tls {
 
-// Makes chain building tell CAs of the same name apart by their keys.
-void MatchIssuersByKey(SSL_CTX& context);
+// Makes chain building tell CAs of the same name apart by their keys, and pass over an expired CA
+// if the peer has sent its renewed certificate.
+void ChooseIssuersAsGo(X509_STORE& store);
 
 // For a verification callback: whether the current error is only a purpose that Go allows. If so,
 // the error is cleared.

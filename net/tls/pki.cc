@@ -23,6 +23,7 @@
 #include "absl/strings/str_format.h"
 #include "core/base/check.h"
 #include "core/base/status.h"
+#include "net/tls/go_rules.h"
 #include "net/tls/issuing.h"
 #include "net/tls/stream.h"
 
@@ -229,9 +230,11 @@ absl::StatusOr<Pki::Info> Pki::Inspect(absl::string_view bundle) {
 absl::Status Pki::Verify(absl::string_view chain, absl::string_view roots, WallTime now) {
   KONSUL_ASSIGN_OR_RETURN(const Certificates sent, ReadAll(chain));
   KONSUL_ASSIGN_OR_RETURN(const Certificates trusted, ReadAll(roots));
+  const std::unique_ptr<X509_STORE, Free<X509_STORE_free>> store(X509_STORE_new());
+  ChooseIssuersAsGo(*store);
   const std::unique_ptr<X509_STORE_CTX, Free<X509_STORE_CTX_free>> context(X509_STORE_CTX_new());
-  KONSUL_CHECK(
-      X509_STORE_CTX_init(context.get(), nullptr, sk_X509_value(sent.get(), 0), sent.get()) == 1);
+  KONSUL_CHECK(X509_STORE_CTX_init(context.get(), store.get(), sk_X509_value(sent.get(), 0),
+                                   sent.get()) == 1);
   X509_STORE_CTX_set0_trusted_stack(context.get(), trusted.get());
   X509_STORE_CTX_set_time(context.get(), 0, Seconds(now));
   const bool valid = X509_verify_cert(context.get()) == 1;

@@ -92,6 +92,19 @@ class OpensslAuthority(Authority):
             issuer.key, "-in", "request", "-extfile", stem, *validity, "-out", pair.cert, cwd=self.home)
         return pair
 
+    def expired_copies(self):
+        """PEM of the intermediate and of the root as they were before a renewal with the same keys."""
+        copies = []
+        for pair, signer in ((self.intermediate, ("-cert", self.file)),
+                             (Pair(self.file, "root.key"), ("-selfsign",))):
+            run("openssl", "x509", "-x509toreq", "-in", pair.cert, "-key", pair.key, "-out", "request",
+                cwd=self.home)
+            copies.append(run(
+                "openssl", "ca", "-batch", "-notext", "-config", "ca.cnf", *signer, "-keyfile", "root.key",
+                "-in", "request", "-extfile", "1", "-startdate", "20200101000000Z", "-enddate",
+                "20200102000000Z", cwd=self.home))
+        return copies
+
     def issue(self, role, *addresses, name=None, usage="serverAuth,clientAuth", expired=False):
         name = name or f"{role}.dc1.consul"
         names = ",".join([f"DNS:{name}", *(f"IP:{address}" for address in addresses)])

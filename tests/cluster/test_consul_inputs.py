@@ -215,6 +215,32 @@ class Files(SecuredTest):
         key.write_text(traditional.replace("RSA PRIVATE", "PRIVATE"))
         self.both_ends({"ca_path": str(nested.parent), "cert_file": pair.cert, "key_file": str(key)})
 
+    def test_expired_copies_in_the_ca_file(self):
+        authority = OpensslAuthority(self.directory)
+        old_intermediate, old_root = authority.expired_copies()
+        root, trusted = read(authority.file), authority.home / "trusted.pem"
+        trusted.write_text(old_intermediate + old_root + root)
+        self.both_ends({**authority.files(authority.issue("server")), "ca_file": str(trusted)})
+
+        server = self.single("-raft-multiplier=1", start=False)
+        pair = authority.issue("server", server.host)
+        configure(server, ports={"https": HTTPS_PORT}, tls={"https": authority.files(pair)})
+        self.start_single(server)
+
+        def client_error(pem):
+            trusted.write_text(pem)
+            return subprocess.run(
+                [f"{BIN}/konsulctl", "members", f"-http-addr=https://{server.host}:{HTTPS_PORT}",
+                 f"-ca-file={trusted}"], capture_output=True, text=True, timeout=DEADLINE).stderr
+        self.assertEqual(client_error(root + old_root + old_intermediate), "")
+        self.assertIn("has expired", client_error(old_root))
+        self.assertIn("not trusted", client_error(old_intermediate))
+        leaf = read(pair.cert).removesuffix(read(authority.intermediate.cert))
+        for sent in (leaf, leaf + old_intermediate):
+            pathlib.Path(pair.cert).write_text(sent)
+            self.api(server).call("PUT", "/v1/agent/reload")
+            self.assertIn("has expired", client_error(root + old_intermediate))
+
     def test_auto_encrypt_names(self):
         authority = Authority(self.directory)
         files = authority.files(authority.issue("server"))
