@@ -4,7 +4,7 @@ pkg_check_modules(IDENTITY REQUIRED IMPORTED_TARGET ldap xmlsec1-openssl libxml-
 # A library, for the fuzzer.
 add_library(cmd_konsul_identity STATIC dial.cc ldap_connection.cc ldap_users.cc saml.cc xml.cc)
 konsul_compile(cmd_konsul_identity)
-target_link_libraries(cmd_konsul_identity PUBLIC core_record absl::time PkgConfig::IDENTITY)
+target_link_libraries(cmd_konsul_identity PUBLIC core_record absl::time OpenSSL::Crypto PkgConfig::IDENTITY)
 
 add_executable(konsul-identity main.cc)
 konsul_compile(konsul-identity)

@@ -2,16 +2,21 @@
 
 #include <ldap.h>
 #include <openldap.h>
+#include <openssl/pem.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include <fstream>
+#include <sstream>
 #include <utility>
 
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
 #include "cmd/konsul-identity/dial.h"
 #include "core/base/status.h"
 #include "core/base/utf8.h"
@@ -56,6 +61,37 @@ absl::Status Failed(const std::string& action, int code) {
           absl::StrCat(action, " failed: ", ldap_err2string(code))};
 }
 
+// Empty if it cannot be read.
+std::string ReadFile(const std::string& path) {
+  std::ostringstream text;
+  text << std::ifstream(path).rdbuf();
+  return text.str();
+}
+
+bool HasExpired(absl::string_view pem) {
+  BIO* const text = BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size()));
+  X509* const certificate = PEM_read_bio_X509(text, nullptr, nullptr, nullptr);
+  const bool expired =
+      certificate != nullptr && X509_cmp_current_time(X509_get0_notAfter(certificate)) < 0;
+  X509_free(certificate);
+  BIO_free(text);
+  return expired;
+}
+
+// libldap would prefer an expired CA to the renewed one that the server sends. If all have expired,
+// they stay, so that it is the verification that fails.
+std::string WithoutExpired(const std::string& pem) {
+  constexpr absl::string_view kEnd = "-----END CERTIFICATE-----";
+  std::string current;
+  for (const absl::string_view start : absl::StrSplit(pem, kEnd, absl::SkipWhitespace())) {
+    const std::string block = absl::StrCat(start, kEnd, "\n");
+    if (absl::StrContains(start, "-----BEGIN CERTIFICATE-----") && !HasExpired(block)) {
+      current += block;
+    }
+  }
+  return current.empty() ? pem : current;
+}
+
 }  // namespace
 
 LdapConnection::LdapConnection(Options options) : options_(std::move(options)) {}
@@ -86,7 +122,8 @@ absl::Status LdapConnection::Open(const std::string& ca_file) {
   const bool ldaps = options_.url.starts_with("ldaps:");
   if (ldaps || !options_.no_tls) {
     std::string path = ca_file;
-    if (const std::string& pem = options_.ca_pem; !pem.empty()) {
+    const std::string given = options_.ca_pem.empty() ? ReadFile(ca_file) : options_.ca_pem;
+    if (const std::string pem = WithoutExpired(given); !pem.empty()) {
       const int fd = memfd_create("ca", 0);
       if (write(fd, pem.data(), pem.size()) != std::ssize(pem))
         return absl::UnavailableError("cannot pass CACert to libldap");

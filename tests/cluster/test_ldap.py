@@ -13,6 +13,7 @@ from acl_support import AclTest, Client
 from harness import Api, Reply, wait_until
 from ldap_support import (BASE, GROUPS, PASSWORD, PEOPLE, SERVICE, SERVICE_PASSWORD, SIZE_LIMIT, Slapd,
                           certificate, entry, group, group_dn, user, user_dn)
+from secured import OpensslAuthority, read
 
 WATCHED = ("dev", "staff", "all", "ops", "many-0", "many-64")
 REFUSED = "Permission denied: invalid user name or password"
@@ -178,6 +179,18 @@ class Logins(LdapTest):
         self.assert_fails(self.login("eve"), 500, "IgnoreReferrals")
         self.configure(UserBaseDN=child, IgnoreReferrals=True)
         self.assert_fails(self.login("bob"), 500, "Referral")
+
+    def test_expired_intermediate_in_the_ca_certificates(self) -> None:
+        authority = OpensslAuthority(self.directory)
+        pair, expired = authority.issue("server", self.slapd.host), authority.expired_copies()
+        self.slapd.stop()
+        shutil.copy(pair.cert, self.slapd.home / "server.crt")
+        shutil.copy(pair.key, self.slapd.home / "server.key")
+        self.slapd.start()
+        self.configure(CACert="".join(expired) + read(authority.file))
+        self.assertIn("ops", self.granted("bob"))
+        self.configure(CACert="".join(expired))
+        self.assert_fails(self.login("bob"), 500, "TLS")
 
     def test_tls(self) -> None:
         other_ca = certificate(f"{self.directory}/other")

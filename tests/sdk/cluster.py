@@ -63,6 +63,7 @@ class SdkCluster:
                 tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
                 tls.load_cert_chain(server.pair.cert, server.pair.key)
                 stack.callback(Proxy(number, server.host, harness.HTTP_PORT, tls, self.faults).close)
+            stack.callback(self._proxy_with_renewed_intermediate(self.agents[3]).close)
             self.listener = ControlServer(self.servers[0].host, self.control)
             stack.callback(self.listener.close)
             self._stack = stack.pop_all()
@@ -70,6 +71,16 @@ class SdkCluster:
 
     def __exit__(self, *_: object) -> None:
         self._stack.close()
+
+    def _proxy_with_renewed_intermediate(self, agent: harness.Server) -> Proxy:
+        """Also writes CA files with expired copies of the chain: one with the root, and one without."""
+        authority = secured.OpensslAuthority(self.directory)
+        pair, expired = authority.issue("client", agent.host), "".join(authority.expired_copies())
+        pathlib.Path(self.directory, "renewed.pem").write_text(expired + secured.read(authority.file))
+        pathlib.Path(self.directory, "expired.pem").write_text(expired)
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        tls.load_cert_chain(pair.cert, pair.key)
+        return Proxy(self.agents.index(agent), agent.host, harness.HTTP_PORT, tls, self.faults)
 
     def _configure(self) -> None:
         self.authority = secured.Authority(self.directory)
@@ -126,6 +137,9 @@ class SdkCluster:
             "SDK_CLIENT_CERT": self.client_pair.cert,
             "SDK_CLIENT_KEY": self.client_pair.key,
             "SDK_OTHER_CA": self.other_authority.file,
+            "SDK_RENEWED_ADDR": addresses("https", PROXY_PORT, self.agents[3:]),
+            "SDK_RENEWED_CA": f"{self.directory}/renewed.pem",
+            "SDK_EXPIRED_CA": f"{self.directory}/expired.pem",
             "SDK_SERVER_NAME": secured.SERVER_NAME,
             "SDK_DEAD_ADDR": f"https://{self.servers.subnet}.200:{secured.HTTPS_PORT}",
             "SDK_AUTH_METHOD": "jwt",

@@ -1,4 +1,5 @@
 // The entry point for Node.js. It adds TLS options and defaults from the environment.
+import { X509Certificate } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
@@ -92,6 +93,22 @@ class Environment {
   }
 }
 
+function hasExpired(pem: string): boolean {
+  try {
+    return Date.parse(new X509Certificate(pem).validTo) < Date.now();
+  } catch {
+    return false; // Node.js ignores a damaged certificate.
+  }
+}
+
+/** OpenSSL would prefer an expired CA to the renewed one that an agent sends. */
+function withoutExpired(pem: string): string {
+  const block = /-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g;
+  const current = pem.replace(block, (each) => (hasExpired(each) ? '' : each));
+  // Without any CA, Node.js would trust the system's.
+  return current.includes('-----BEGIN ') ? current : pem;
+}
+
 function connectionOptions(tls: TLSOptions, env: Environment): ConnectionOptions {
   const pem = (name: string, content: string | Uint8Array | undefined) => {
     if (content === undefined) return undefined;
@@ -106,7 +123,7 @@ function connectionOptions(tls: TLSOptions, env: Environment): ConnectionOptions
   if (!cert !== !key) throw new TypeError('a client certificate and its key must be set together');
   const name = tls.serverName ?? env.get('TLS_SERVER_NAME');
   // As for konsulctl, an intermediate in the CA file is a trust anchor. Needs Node.js 20.18.
-  const context = { ca, cert, key, allowPartialTrustChain: true };
+  const context = { ca: ca && withoutExpired(ca), cert, key, allowPartialTrustChain: true };
   return {
     secureContext: createSecureContext(context),
     rejectUnauthorized: tls.verify ?? env.flag('HTTP_SSL_VERIFY') ?? true,

@@ -88,6 +88,10 @@ const scenarios: Scenarios = {
       t.client({ retryFor: 0, ...options }).kv.put(t.name, 'x');
     const read = (name: string) => readFileSync(t.env(name));
     await rejects(put({ tls: { ca: read('SDK_OTHER_CA') } }), Unavailable, /certificate/);
+    const renewed = (ca: string) =>
+      put({ addresses: [t.env('SDK_RENEWED_ADDR')], tls: { ca: read(ca) } });
+    await renewed('SDK_RENEWED_CA');
+    await rejects(renewed('SDK_EXPIRED_CA'), Unavailable, /expired/);
     await rejects(put({ env: {} }), Unavailable, /certificate/);
     await rejects(put({ tls: { serverName: 'wrong.consul' } }), Unavailable, /altnames/);
     const bearerToken = bearerTokenFile(t.env('SDK_BEARER_FILE'));

@@ -185,6 +185,9 @@ class Connections(Case):
         await self.admin.kv.put(self.key, "")
         self.assertTrue(await get(server_name=ENV["SDK_SERVER_NAME"]))
         self.assertTrue(await get(ca_file=ENV["SDK_OTHER_CA"], verify=False))
+        self.assertTrue(await get(ENV["SDK_RENEWED_ADDR"], ca_file=ENV["SDK_RENEWED_CA"]))
+        with self.assertRaisesRegex(Unavailable, "certificate"):
+            await get(ENV["SDK_RENEWED_ADDR"], ca_file=ENV["SDK_EXPIRED_CA"])
         self.assertTrue(await get(SERVERS[0].removeprefix("https://"), ca_file=ENV["CONSUL_CACERT"]))
         self.assertTrue(await get(ENV["SDK_MTLS_ADDR"], cert_file=ENV["SDK_CLIENT_CERT"],
                                   key_file=ENV["SDK_CLIENT_KEY"]))

@@ -4,6 +4,7 @@ import base64
 import os
 import re
 import ssl
+import time
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -106,6 +107,23 @@ def basic_auth() -> dict[str, str]:
     return {"Authorization": f"Basic {encoded}"} if user else {}
 
 
+def trust(context: ssl.SSLContext, path: Path) -> None:
+    """Skips expired CAs, which OpenSSL would prefer to the renewed ones that an agent sends."""
+    listing = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    listing.load_verify_locations(path)
+    expired = {
+        encoded
+        for fields, encoded in zip(listing.get_ca_certs(), listing.get_ca_certs(True), strict=True)
+        if ssl.cert_time_to_seconds(str(fields["notAfter"])) < time.time()
+    }
+    if not expired:
+        context.load_verify_locations(path)
+        return
+    for text in re.findall(rb"-----BEGIN CERTIFICATE-----([^-]*)", path.read_bytes()):
+        if (encoded := base64.b64decode(text)) not in expired:
+            context.load_verify_locations(cadata=encoded)
+
+
 def ssl_context(tls: TLS) -> ssl.SSLContext:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     # As for konsulctl, an intermediate in the CA file is a trust anchor.
@@ -119,7 +137,7 @@ def ssl_context(tls: TLS) -> ssl.SSLContext:
         # OpenSSL's own directory lookup finds only files with hashed names.
         files = [each for each in Path(ca_path).iterdir() if each.is_file()] if ca_path else []
         for path in filter(None, [ca_file, *files]):
-            context.load_verify_locations(path)
+            trust(context, Path(path))
         if path := cert:
             context.load_cert_chain(cert, key or None)
     except OSError as error:
