@@ -51,7 +51,7 @@ struct AgentService {
         field("ContentHash", &AgentService::content_hash).WhenEmpty(Empty::kLeftOut),
         field("Proxy", &AgentService::proxy).WhenEmpty(Empty::kLeftOut),
         field("Connect", &AgentService::connect).WhenEmpty(Empty::kLeftOut),
-        record::Unused{"Namespace", false}, field("Datacenter", &AgentService::datacenter),
+        record::Unused{"Namespace"}, field("Datacenter", &AgentService::datacenter),
         field("Locality", &AgentService::locality).WhenEmpty(Empty::kLeftOut));
   }
 };

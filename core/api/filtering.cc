@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "core/base/check.h"
@@ -38,6 +39,18 @@ std::optional<filter::Type> TypeOf(const record::Member& member) {
   }
 }
 
+// To each record within `item`. Maps of the user's own keys, such as Meta, get none.
+void AddPeerName(const std::string& peer, boost::json::value& item) {
+  if (boost::json::array* list = item.if_array()) {
+    for (boost::json::value& each : *list) AddPeerName(peer, each);
+  } else if (boost::json::object* object = item.if_object()) {
+    for (const char* part : {"Node", "Service", "Checks"}) {
+      if (boost::json::value* inner = object->if_contains(part)) AddPeerName(peer, *inner);
+    }
+    (*object)["PeerName"] = peer;
+  }
+}
+
 }  // namespace
 
 filter::Type TypeOf(const std::vector<record::Member>& members) {
@@ -62,13 +75,16 @@ absl::StatusOr<RecordFilter> RecordFilter::Make(const http::Request& request,
         absl::StrCat("Failed to create boolean expression evaluator: ", filter.status().message()));
   }
   out.filter_ = *std::move(filter);
+  out.name_space_ = request.name_space;
+  out.peer_ = absl::AsciiStrToLower(request.Query("peer").value_or(""));
   return out;
 }
 
 bool RecordFilter::KeepsJson(absl::string_view json) const {
   boost::system::error_code error;
-  const boost::json::value item = boost::json::parse({json.data(), json.size()}, error);
+  boost::json::value item = boost::json::parse({json.data(), json.size()}, error);
   KONSUL_CHECK(!error, "what the writer writes is JSON");
+  if (!peer_.empty()) AddPeerName(peer_, item);
   return filter_->Keeps(item);
 }
 

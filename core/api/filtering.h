@@ -20,7 +20,8 @@ namespace konsul::api {
 // What filters may ask of records with these members: all that they show but their indexes.
 filter::Type TypeOf(const std::vector<record::Member>& members);
 
-// The expression of a request for records of one kind; of none, everything.
+// The expression of a request for records of one kind; of none, everything. It sees a record as the
+// response shows it, with the request's namespace and peer.
 class RecordFilter {
  public:
   // A bad expression is a 500 with Consul's text.
@@ -53,14 +54,15 @@ class RecordFilter {
  private:
   static absl::StatusOr<RecordFilter> Make(const http::Request& request, const filter::Type& type);
   template <typename Record>
-  static std::string JsonOf(const Record& record) {
-    record::JsonWriter json(false);
+  std::string JsonOf(const Record& record) const {
+    record::JsonWriter json(false, name_space_);
     record::WriteJson(record, json);
     return json.Take();
   }
   bool KeepsJson(absl::string_view json) const;
 
   std::optional<filter::Filter> filter_;
+  std::string name_space_, peer_;  // that responses add to the records
 };
 
 // The pairs of all `?node-meta=KEY:VALUE`; of one key the last. Without a colon, the value is "".

@@ -54,7 +54,8 @@ struct ServiceNode {
         field("ServiceEnableTagOverride", &ServiceNode::enable_tag_override),
         field("ServiceProxy", &ServiceNode::proxy), field("ServiceConnect", &ServiceNode::connect),
         field("ServiceLocality", &ServiceNode::locality).WhenEmpty(Empty::kLeftOut),
-        record::Unused{"Namespace", false}, field("CreateIndex", &ServiceNode::create_index),
+        record::Unused{"Namespace"}, record::Unused{"PeerName"},
+        field("CreateIndex", &ServiceNode::create_index),
         field("ModifyIndex", &ServiceNode::modify_index));
   }
 };

@@ -57,6 +57,7 @@ std::string ScanNameOf(const api::Call& call, bool by_rights) {
   const auto add = [&](absl::string_view part) { absl::StrAppend(&name, part.size(), " ", part); };
   add(by_rights ? absl::string_view(call.caller.identity->fingerprint) : "");
   add(call.request.path);
+  add(call.request.name_space);  // filters see it, and `?ns=*` also shows the default one
   for (const auto& [key, value] : call.request.query) {
     if (absl::c_linear_search(kIgnored, key)) continue;
     add(key);

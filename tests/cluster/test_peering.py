@@ -64,6 +64,11 @@ class Peering(SecuredTest):
         self.wait_for_ports(east, "west", [1])
         self.wait_for_ports(west, "east", [2])
         self.assertEqual(self.ctl(east, "catalog services -peer=west"), "web\n")
+        for path, selector in (("health", "Node.PeerName"), ("health", "Service.PeerName"),
+                               ("health", "Checks.PeerName"), ("catalog", "PeerName")):
+            target = f"/v1/{path}/service/web?peer=west&filter={selector}"
+            found = [len(self.admin(east).call("GET", target + test)) for test in ("==west", "!=west")]
+            self.assertEqual(found, [1, 0], target)
         self.assertEqual(self.ctl(west, "peering exported-services -name=east"), "web\n")
         self.assertRegex(self.ctl(west, "services exported-services"), r"\nweb +east, third\n$")
         self.assertRegex(self.ctl(west, "peering list"), r"east +ACTIVE +1 +1 +env=test")
