@@ -170,6 +170,8 @@ Answer Delete(Call& call) {
       call.node.store.Read()->Get(state::Table::kAclIndex, SecretKey(call.rest))) {
     return absl::InvalidArgumentError("this is a token's secret: delete it by its accessor ID");
   }
+  // No object has such an ID, and servers of 1.0 abort if the log tells them to delete it.
+  if (key.size() > state::TableStore::kMaxKeySize) return api::BoolReply(call.request, true);
   KONSUL_ASSIGN_OR_RETURN(const auto object, state::FindRow<Record>(*call.node.store.Read(), key));
   if (object ? NamespaceOf(*object) != name_space : !IsDefault(name_space)) {
     // To others, an object in another namespace is like a missing one.
