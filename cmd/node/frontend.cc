@@ -17,6 +17,7 @@
 #include "core/base/check.h"
 #include "core/base/status.h"
 #include "core/cluster/metric_sampler.h"
+#include "core/http/contained.h"
 #include "core/http/shares.h"
 #include "core/telemetry/requests.h"
 #include "net/api/browser.h"
@@ -163,7 +164,7 @@ Frontend::Frontend(api::Runtimes& runtimes, const Options& options, const net_ap
     : runtimes_(runtimes),
       node_(runtimes.node()),
       options_(options),
-      api_(std::move(api)),
+      api_(http::Contained(node_.env.logger, std::move(api))),
       for_clients_(Limiting(options, options.wan.translates ? Translating(node_, api_) : api_)),
       measured_(Measuring(node_, for_clients_)),
       policy_(options.http_policy),

@@ -5,6 +5,7 @@
 
 #include "core/api/federation.h"
 #include "core/base/status.h"
+#include "core/env/restarting.h"
 #include "core/features/features.h"
 #include "core/features/runtimes.h"
 #include "core/idempotency/receipts.h"
@@ -97,7 +98,10 @@ struct Namespaces::Space {
     runtimes.Start(tasks);
     features::All::ForEach([&](auto feature) {
       for (const api::Task task : feature.kTasks) {
-        if (task.scoped) tasks.Spawn(task.name, [this, task] { task.run(context); });
+        if (!task.scoped) continue;
+        tasks.Spawn(task.name, [this, task] {
+          env::RunRestarting(node.env, task.name, [&] { task.run(context); });
+        });
       }
     });
   }

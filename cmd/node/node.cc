@@ -28,6 +28,7 @@
 #include "core/base/status.h"
 #include "core/cluster/autopilot.h"
 #include "core/cluster/membership.h"
+#include "core/env/restarting.h"
 #include "core/features/endpoints.h"
 #include "core/features/features.h"
 #include "core/features/runtimes.h"
@@ -376,7 +377,9 @@ void ServerApi::Start(rpc::RpcServer& rpc_server, fiber::Group& fibers) {
   federation_.Start(rpc_server, AgentOptions(), for_clients_, fibers);
   features::All::ForEach([&](auto feature) {
     for (const api::Task task : feature.kTasks)
-      fibers.Spawn(task.name, [this, task] { task.run(base_.tasks); });
+      fibers.Spawn(task.name, [this, task] {
+        env::RunRestarting(env_, task.name, [&] { task.run(base_.tasks); });
+      });
   });
   if (options_.level_max > 0) fibers.Spawn("mark-level", [this] { base_.storage.MarkLevel(env_); });
   fibers.Spawn("agent", [this] { agent_.Run(); });

@@ -10,6 +10,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
+#include "core/base/contain.h"
 #include "core/base/status.h"
 #include "core/http/uri.h"
 #include "core/record/json_reader.h"
@@ -169,7 +170,7 @@ std::vector<Provider::Refreshed> OAuthProvider::Refresh(api::Node& node,
   fiber::Group rest(node.env.scheduler);
   for (size_t i = begun; i < users.size(); ++i) {
     rest.Spawn("user-refresh", [&, i] {
-      out[i] = RefreshOne(node, users[i]);
+      out[i] = Contain(node.env.logger, "user sync", [&] { return RefreshOne(node, users[i]); });
       ++done;
       ended.NotifyAll();
     });

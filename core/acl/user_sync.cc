@@ -15,6 +15,7 @@
 #include "core/acl/runtime.h"
 #include "core/acl/tenancy.h"
 #include "core/api/execute.h"
+#include "core/base/contain.h"
 #include "core/base/status.h"
 #include "core/record/codec.h"
 #include "core/state/rows.h"
@@ -130,7 +131,8 @@ void UserSync::Run(const AuthMethod& method, uint64_t requested, Job& job) {
   SyncState result{.completed = requested,
                    .last_attempt = FormatTime(began),
                    .last_success = job.state.last_success};
-  const absl::Status status = RefreshAll(method, result);
+  const absl::Status status =
+      Contain(node_.env.logger, "user sync", [&] { return RefreshAll(method, result); });
   if (!status.ok()) NoteFailure(status, result);
   if (result.error.empty()) {
     result.last_success = result.last_attempt;

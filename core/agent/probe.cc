@@ -14,6 +14,7 @@
 #include "core/agent/url.h"
 #include "core/api/namespaces.h"
 #include "core/base/check.h"
+#include "core/base/contain.h"
 #include "core/base/status.h"
 #include "core/catalog/node.h"
 #include "core/http/uri.h"
@@ -100,31 +101,36 @@ absl::StatusOr<Finding> Probe::Look(const CheckDefinition& check, KeptConnection
   const Duration most = is_script ? kScriptTimeoutMax : kTimeoutMax;
   const Instant deadline =
       env_.After(check.timeout > Duration::zero() ? std::min(check.timeout, most) : otherwise);
-  switch (check.Kind()) {
-    case CheckKind::kHttp:
-      return CheckHttp(means_, env_.network, check, deadline);
-    case CheckKind::kTcp:
-      return LookByTcp(check, deadline);
-    case CheckKind::kUdp:
-      return LookByUdp(check, deadline);
-    case CheckKind::kGrpc:
-      return LookByGrpc(check, deadline);
-    case CheckKind::kH2Ping:
-      return LookByH2Ping(check, deadline);
-    case CheckKind::kScript:
-      return LookByScript(check, deadline);
-    case CheckKind::kAlias:
-      return LookByAlias(check, deadline);
-    case CheckKind::kNative: {
-      KeptConnection once;
-      auto finding = CheckNative(env_, means_, check, kept == nullptr ? once : *kept, deadline);
-      return finding.ok() ? finding : Failed(finding.status());
+  const auto look = [&]() -> absl::StatusOr<Finding> {
+    switch (check.Kind()) {
+      case CheckKind::kHttp:
+        return CheckHttp(means_, env_.network, check, deadline);
+      case CheckKind::kTcp:
+        return LookByTcp(check, deadline);
+      case CheckKind::kUdp:
+        return LookByUdp(check, deadline);
+      case CheckKind::kGrpc:
+        return LookByGrpc(check, deadline);
+      case CheckKind::kH2Ping:
+        return LookByH2Ping(check, deadline);
+      case CheckKind::kScript:
+        return LookByScript(check, deadline);
+      case CheckKind::kAlias:
+        return LookByAlias(check, deadline);
+      case CheckKind::kNative: {
+        KeptConnection once;
+        auto finding = CheckNative(env_, means_, check, kept == nullptr ? once : *kept, deadline);
+        return finding.ok() ? finding : Failed(finding.status());
+      }
+      case CheckKind::kTtl:
+      case CheckKind::kNone:
+        break;
     }
-    case CheckKind::kTtl:
-    case CheckKind::kNone:
-      break;
-  }
-  KONSUL_CHECK(false, "nobody looks at ", check.id);
+    KONSUL_CHECK(false, "nobody looks at ", check.id);
+  };
+  absl::StatusOr<Finding> finding = Contain(env_.logger, "health check", look);
+  if (absl::IsInternal(finding.status())) return Failed(finding.status());
+  return finding;
 }
 
 absl::StatusOr<Finding> CheckHttp(const Means& means, env::Network& plain,

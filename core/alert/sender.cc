@@ -6,6 +6,7 @@
 #include "absl/strings/str_replace.h"
 #include "core/agent/url.h"
 #include "core/alert/message.h"
+#include "core/base/contain.h"
 #include "core/base/status.h"
 #include "core/record/text.h"
 
@@ -87,7 +88,7 @@ absl::Status Sender::Dispatch(const std::map<std::string, Alert>& alerts,
   KONSUL_RETURN_IF_ERROR(confirm());
   busy_ = true;
   fiber_.Spawn("alert-sender", [this, now, refreshes, messages = std::move(messages)] {
-    result_ = Deliver(messages);
+    result_ = Contain(node_.env.logger, "notification", [&] { return Deliver(messages); });
     busy_ = false;
     if (result_->ok()) {
       if (refreshes) refresh_ = now + kRefreshInterval;

@@ -15,6 +15,7 @@
 #include "core/anomaly/task_loop.h"
 #include "core/api/execute.h"
 #include "core/api/runtimes.h"
+#include "core/base/contain.h"
 #include "core/browse/summaries.h"
 #include "core/catalog/service.h"
 #include "core/state/keys.h"
@@ -122,11 +123,15 @@ class Sampler {
 
   void Query(const Watch& watch, uint64_t now) {
     queries_.Spawn("anomaly-query", [this, watch, now] {
-      Result result{watch, now, QueryPrometheus(node_, watch, now, false)};
+      const auto query = [&](bool history) {
+        return Contain(node_.env.logger, "Prometheus query",
+                       [&] { return QueryPrometheus(node_, watch, now, history); });
+      };
+      Result result{watch, now, query(false)};
       if (result.value.ok() && std::isnan(result.value->Values().back()))
         result.value = absl::OutOfRangeError("the query returned no finite number");
       if (result.value.ok() && !monitor_.Has(watch)) {
-        const absl::StatusOr<Track> history = QueryPrometheus(node_, watch, now, true);
+        const absl::StatusOr<Track> history = query(true);
         result.history = history.value_or(Track());
         if (!history.ok())
           node_.env.logger.Warn(

@@ -21,6 +21,7 @@
 #include "core/api/quorum.h"
 #include "core/api/reply.h"
 #include "core/api/segments.h"
+#include "core/base/contain.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
 
@@ -207,8 +208,9 @@ namespace {
 // Reports `refusal` only to an authorized caller, so that others cannot probe for namespaces.
 http::Response MakeAnswer(const Endpoint& endpoint, Call& call, const absl::Status& refusal,
                           Ticket& ticket) {
-  Answer answer = Guarded(
-      endpoint, call, [&] { return refusal.ok() ? RunAdmitted(endpoint, call, ticket) : refusal; });
+  const auto run = [&] { return refusal.ok() ? RunAdmitted(endpoint, call, ticket) : refusal; };
+  Answer answer =
+      Contain(call.node.env.logger, endpoint.name, [&] { return Guarded(endpoint, call, run); });
   if (!answer.ok()) {
     http::Response error = ErrorReply(answer.status());
     if (absl::IsFailedPrecondition(answer.status())) error.status = endpoint.conflict_status;

@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
 #include "core/base/check.h"
+#include "core/base/contain.h"
 #include "core/base/status.h"
 #include "core/client/protocol.h"
 #include "core/dns/locality.h"
@@ -240,7 +241,7 @@ void Directory::Run(Lookup& lookup) {
   if (lookups_.size() > options_.lookups_max) {
     lookup.found = absl::ResourceExhaustedError("too many names are being looked up");
   } else {
-    lookup.found = LookUp(lookup.key);
+    lookup.found = Contain(env_.logger, "DNS lookup", [&] { return LookUp(lookup.key); });
   }
   KONSUL_CHECK(lookups_.at(lookup.key).get() == &lookup, "two lookups of one name");
   lookups_.erase(lookup.key);

@@ -8,6 +8,7 @@
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "core/base/contain.h"
 #include "core/base/status.h"
 #include "core/dns/bytes.h"
 #include "core/dns/framing.h"
@@ -59,7 +60,8 @@ absl::StatusOr<std::string> Recursors::Ask(const Query& query, Transport transpo
   if (shared == nullptr) {
     shared = std::make_shared<Request>(env_.scheduler);
     fibers_.Spawn("dns-recursor", [this, key, request = shared] {
-      request->answer = AskAll(key.second, key.first);
+      request->answer =
+          Contain(env_.logger, "DNS recursion", [&] { return AskAll(key.second, key.first); });
       requests_.erase(key);
       request->ended.NotifyAll();
     });

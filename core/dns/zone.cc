@@ -13,6 +13,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "core/base/contain.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
 #include "core/dns/locality.h"
@@ -126,10 +127,12 @@ absl::StatusOr<std::string> Zone::Answer(const Query& query, Transport transport
   const bool few = udp && size_max == kPlainUdpMax && options_.udp_answer_limit > 0;
   if (few) question.instances_max = options_.udp_answer_limit;
 
-  absl::StatusOr<Rcode> end = Resolve(question, query.name);
+  absl::StatusOr<Rcode> end =
+      Contain(env_.logger, "DNS query", [&] { return Resolve(question, query.name); });
   if (end.ok() && *end == Rcode::kRefused && !recursors_.empty()) {
     if (deadline == Instant::Past()) return absl::AbortedError("others have to be asked");
-    absl::StatusOr<std::string> answer = recursors_.Ask(query, transport);
+    absl::StatusOr<std::string> answer =
+        Contain(env_.logger, "DNS query", [&] { return recursors_.Ask(query, transport); });
     if (answer.ok()) return answer;
     end = answer.status();
   }

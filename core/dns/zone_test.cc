@@ -11,6 +11,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "tests/support/core/base/exceptions.h"
 #include "tests/support/core/dns/show.h"
 #include "tests/support/net/http/memory_stream.h"
 
@@ -161,6 +162,14 @@ TEST(RecordsTest, AreMadeOnceForAllTags) {
             (std::vector<const Record*>{every.srv.records[0], every.srv.records[2]}));
   EXPECT_EQ(some.a.records, every.a.records);
   EXPECT_TRUE(all.WithTag("v3").empty());
+}
+
+TEST_F(ZoneTest, AnExceptionInALookupIsAServerFailure) {
+  const AsInProduction production;
+  zone_.emplace(env, Options(), [](const http::Request&) -> http::Response { ThrowPlanted(); });
+  for (int i = 0; i < 2; ++i) {
+    EXPECT_TRUE(absl::StartsWith(Show(Answer("A web.service.consul")), "SERVFAIL"));
+  }
 }
 
 }  // namespace

@@ -1,5 +1,7 @@
 #include "core/fiber/context.h"
 
+#include <cxxabi.h>
+
 #include <utility>
 
 #include "boost/context/preallocated.hpp"
@@ -37,6 +39,29 @@ struct PooledStackAllocator {
   void deallocate(boost::context::stack_context&) {}
 };
 
+// The C++ runtime keeps the exceptions in flight per thread (Itanium C++ ABI, 2.2.2), but they
+// belong to a stack: a destructor may suspend while an exception unwinds it. This sets them aside
+// while other stacks run.
+class ExceptionsAside {
+ public:
+  ExceptionsAside() : saved_(std::exchange(OfThread(), {})) {}
+  ~ExceptionsAside() { OfThread() = saved_; }
+  ExceptionsAside(const ExceptionsAside&) = delete;
+  ExceptionsAside& operator=(const ExceptionsAside&) = delete;
+
+ private:
+  struct State {
+    void* caught = nullptr;
+    unsigned int uncaught = 0;
+#ifdef __ARM_EABI__
+    void* propagating = nullptr;
+#endif
+  };
+  static State& OfThread() { return *reinterpret_cast<State*>(abi::__cxa_get_globals()); }
+
+  const State saved_;
+};
+
 }  // namespace
 
 Context::Context(StackPool& pool, absl::AnyInvocable<void()> body)
@@ -51,6 +76,7 @@ Context::~Context() {
 }
 
 void Context::Resume() {
+  const ExceptionsAside aside;
   if (!started_) {
     started_ = true;
     stack_ = pool_.Take();
@@ -79,6 +105,7 @@ void Context::Resume() {
 }
 
 void Context::Suspend() {
+  const ExceptionsAside aside;
 #ifdef KONSUL_ASAN
   __sanitizer_start_switch_fiber(&inside_fake_stack_, outside_bottom_, outside_size_);
 #endif

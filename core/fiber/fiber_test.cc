@@ -1,3 +1,5 @@
+#include <exception>
+#include <stdexcept>
 #include <string>
 #include <vector>
 
@@ -273,6 +275,29 @@ RC_GTEST_PROP(SchedulerProperty, DeadlinesExpireInOrder, (const std::vector<uint
   }
   std::sort(expected.begin(), expected.end());
   RC_ASSERT(seen == expected);
+}
+
+TEST_F(FiberTest, ExceptionsStayWithTheirFiberWhileItIsSuspended) {
+  Group group(scheduler);
+  for (const char* name : {"a", "b"}) {
+    group.Spawn(name, [&, name] {
+      EXPECT_EQ(std::uncaught_exceptions(), 0);
+      try {
+        try {
+          Group children(scheduler);  // its destructor suspends during the unwinding
+          children.Spawn("child", [] { EXPECT_EQ(std::uncaught_exceptions(), 0); });
+          throw std::runtime_error(name);
+        } catch (const std::runtime_error&) {
+          EXPECT_TRUE(scheduler.Yield().ok());
+          throw;
+        }
+      } catch (const std::runtime_error& error) {
+        Note(absl::StrCat(name, "=", error.what()));
+      }
+    });
+  }
+  RunToEnd();
+  EXPECT_EQ(story, "a=a b=b");
 }
 
 }  // namespace

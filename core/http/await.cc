@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/status.h"
 #include "core/fiber/mutex.h"
+#include "core/http/contained.h"
 #include "core/http/growing_reply.h"
 
 namespace konsul::http {
@@ -38,7 +39,7 @@ absl::Status GatherBody(const env::Env& env, Response& response, size_t bytes_ma
   for (bool more = stream != nullptr; more;) {
     stream->answer_now = true;  // it suspends this fiber instead of parking
     std::string chunk;
-    KONSUL_ASSIGN_OR_RETURN(const BodyStream::Step step, stream->Next(chunk));
+    KONSUL_ASSIGN_OR_RETURN(const BodyStream::Step step, NextChunk(env.logger, *stream, chunk));
     response.body += chunk;
     if (response.body.size() > bytes_max) {
       return absl::OutOfRangeError(

@@ -5,6 +5,7 @@
 #include "absl/strings/strip.h"
 #include "core/api/execute.h"
 #include "core/api/mesh.h"
+#include "core/base/contain.h"
 #include "core/base/escape.h"
 #include "core/base/fixed.h"
 #include "core/base/status.h"
@@ -53,13 +54,15 @@ class Session {
     absl::Status end;
     fiber::Condition ended(env_.scheduler);
     fiber::Group fibers(env_.scheduler);
-    const auto finish = [&](const absl::Status& why) {
-      end.Update(why);
-      ended.NotifyAll();
+    const auto spawn = [&](const char* name, auto body) {
+      fibers.Spawn(name, [&, name, body] {
+        end.Update(Contain(env_.logger, name, body));
+        ended.NotifyAll();
+      });
     };
-    fibers.Spawn("peering-export", [&] { finish(Export(held)); });
-    fibers.Spawn("peering-import", [&] { finish(Receive()); });
-    fibers.Spawn("peering-heartbeat", [&] { finish(Beat()); });
+    spawn("peering-export", [&] { return Export(held); });
+    spawn("peering-import", [&] { return Receive(); });
+    spawn("peering-heartbeat", [&] { return Beat(); });
     const absl::Status waited = ended.Await([&] { return !end.ok(); });
     fibers.Cancel();
     fibers.Join();

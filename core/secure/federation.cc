@@ -14,6 +14,7 @@
 #include "core/acl/runtime.h"
 #include "core/api/execute.h"
 #include "core/api/federation.h"
+#include "core/base/contain.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
 #include "core/federation/roles.h"
@@ -374,7 +375,9 @@ absl::Status KeepFederated(api::Node& node) {
       continue;
     }
     exchanges.Spawn("credentials-exchange", [&, name = peer.name] {
-      status.Update(Annotate(Inform(node, name, seen.sites), "datacenter " + name));
+      const absl::Status informed = Contain(node.env.logger, "credentials exchange",
+                                            [&] { return Inform(node, name, seen.sites); });
+      status.Update(Annotate(informed, "datacenter " + name));
     });
   }
   exchanges.Join();

@@ -11,6 +11,10 @@ raft::Moment MomentOf(const env::Env& env, env::Random& random) {
   return {env.clock.Now(), random.Next()};
 }
 
+// For inputs on a request's fiber, whose handler would contain the exception and leave Raft half
+// changed (core/base/contain.h).
+auto EndOnException(const auto& input) noexcept { return input(); }
+
 // Longer than a sync or a nearby client's round trip, and short for a watcher on a follower.
 constexpr Duration kBatchDelay = 1ms;
 
@@ -79,13 +83,13 @@ void RaftDriver::Step(raft::Message message) {
 }
 
 absl::StatusOr<raft::Raft::Proposed> RaftDriver::Propose(raft::Payload payload) {
-  auto proposed = raft_.Propose(Now(), std::move(payload));
+  auto proposed = EndOnException([&] { return raft_.Propose(Now(), std::move(payload)); });
   WakeIfNeeded();
   return proposed;
 }
 
 absl::Status RaftDriver::ReadIndex(uint64_t context) {
-  const absl::Status status = raft_.ReadIndex(Now(), context);
+  const absl::Status status = EndOnException([&] { return raft_.ReadIndex(Now(), context); });
   WakeIfNeeded();
   return status;
 }
@@ -113,13 +117,13 @@ absl::StatusOr<Index> RaftDriver::LeaseRead() {
 
 absl::StatusOr<raft::Raft::Proposed> RaftDriver::ProposeConfiguration(
     const raft::Configuration& target) {
-  auto proposed = raft_.ProposeConfiguration(Now(), target);
+  auto proposed = EndOnException([&] { return raft_.ProposeConfiguration(Now(), target); });
   WakeIfNeeded();
   return proposed;
 }
 
 absl::Status RaftDriver::TransferLeadership(NodeId to) {
-  const absl::Status status = raft_.TransferLeadership(Now(), to);
+  const absl::Status status = EndOnException([&] { return raft_.TransferLeadership(Now(), to); });
   WakeIfNeeded();
   return status;
 }

@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "core/base/contain.h"
 #include "core/dns/framing.h"
 #include "core/dns/message.h"
 #include "core/fiber/mutex.h"
@@ -46,7 +47,8 @@ Server::~Server() {
 }
 
 std::optional<Server::Question> Server::Read(const env::Datagram& packet) const {
-  std::optional<Query> query = ReadQuery(packet.data);
+  std::optional<Query> query;
+  Contain(env_.logger, "DNS query", [&] { query = ReadQuery(packet.data); }).IgnoreError();
   if (!query) return std::nullopt;
   query->client = packet.from.host;
   Question question{*std::move(query), packet.from, packet.host, packet.data.size(), false};

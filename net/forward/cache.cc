@@ -12,6 +12,7 @@
 #include "core/api/parameters.h"
 #include "core/api/reply.h"
 #include "core/base/check.h"
+#include "core/base/contain.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
 #include "core/client/protocol.h"
@@ -268,7 +269,9 @@ void Cache::KeepFresh(Entry& entry) {
     const bool subscribes = CanSubscribe(entry.request) && asked >= entry.subscribes_from;
     absl::StatusOr<http::Response> answer = AskFor(entry, subscribes);
     if (subscribes && answer.ok() && IndexOf(*answer)) {
-      if (absl::Status taken = TakeInstances(entry, *answer); !taken.ok()) answer = taken;
+      const absl::Status taken =
+          Contain(env_.logger, "agent cache", [&] { return TakeInstances(entry, *answer); });
+      if (!taken.ok()) answer = taken;
     }
     if (entry.forgotten || env_.scheduler.cancelled()) break;
     if (subscribes && absl::IsOutOfRange(answer.status()) && http::AcceptsGzip(entry.request)) {

@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/api/caller.h"
 #include "core/base/check.h"
+#include "core/base/contain.h"
 #include "core/base/hash.h"
 #include "core/base/status.h"
 #include "core/client/follower.h"
@@ -135,8 +136,11 @@ void Session::Run(env::Stream& stream, std::string early) {
     if (!env_.scheduler.YieldInBackground().ok()) break;
     const bool has_room = engine_.subscriptions.HasRoom(1) &&
                           engine_.plan_bytes.HasRoom(Engine::kPlanBytesPerConnectionMax);
-    if (!has_room) holder_ = engine_.identify(caller_);  // here, because Handle must not suspend
-    Handle(*text);
+    const absl::Status status = Contain(env_.logger, "GraphQL message", [&] {
+      if (!has_room) holder_ = engine_.identify(caller_);  // here, because Handle must not suspend
+      Handle(*text);
+    });
+    if (!status.ok()) socket.Close(websocket::CloseCode::kInternalError, status.message());
     if (!reply_.empty()) Send(std::exchange(reply_, {}));
   }
   fibers_.Cancel();
@@ -218,8 +222,10 @@ void Session::Start(const std::string& id, const json::value& payload) {
   fibers_.Spawn("graphql-operation", [this, id, active, plan = std::move(prepared.plan)] {
     if (active->ended) return;
     active->fiber = env_.scheduler.current();
-    const absl::StatusOr<std::string> last =
-        plan.type == graphql::OperationType::kSubscription ? Follow(id, plan) : RunOnce(id, plan);
+    const absl::StatusOr<std::string> last = Contain(env_.logger, "GraphQL operation", [&] {
+      const bool subscribes = plan.type == graphql::OperationType::kSubscription;
+      return subscribes ? Follow(id, plan) : RunOnce(id, plan);
+    });
     Send(last.ok() ? *last : ErrorMessage(id, Result::Of(graphql::ErrorOf(last.status()))));
     // Send does not suspend after queueing, so the ID is free before the client sees the message.
     if (!active->ended) Stop(id);

@@ -14,6 +14,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "core/base/check.h"
+#include "core/base/contain.h"
 #include "core/base/time.h"
 #include "core/env/env.h"
 #include "core/env/network.h"
@@ -181,7 +182,9 @@ class Server::Connection final : public http2::Session::Events {
     admission_.Spawn("grpc-admission", [this, call, protocol, token] {
       http::Request request{.peer = stream_->peer()};
       request.headers.Set("X-Consul-Token", token);
-      auto slot = server_.slots_.Take(1, [&] { return server_.identify_(request); });
+      auto slot = Contain(server_.env_.logger, "gRPC admission", [&] {
+        return server_.slots_.Take(1, [&] { return server_.identify_(request); });
+      });
       if (call->over) return;
       if (!slot.ok()) {
         server_.CountRefusal(slot.status().message());

@@ -8,6 +8,7 @@
 #include "core/base/check.h"
 #include "core/base/status.h"
 #include "core/env/begun_stream.h"
+#include "core/http/contained.h"
 
 namespace konsul::http {
 
@@ -280,7 +281,7 @@ Connection::Next Connection::SendBody() {
   while (true) {
     body_->answer_now = !MayPark();
     piece_.clear();
-    const absl::StatusOr<BodyStream::Step> step = body_->Next(piece_);
+    const absl::StatusOr<BodyStream::Step> step = NextChunk(server_.env_.logger, *body_, piece_);
     if (server_.env_.scheduler.cancelled()) return Next::kDone;
     if (!step.ok()) {
       server_.env_.logger.Warn(

@@ -5,6 +5,7 @@
 
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_cat.h"
+#include "core/http/contained.h"
 #include "net/http/connection.h"
 #include "net/http/date.h"
 
@@ -21,7 +22,7 @@ constexpr Duration kRefusalsQuiet = 60s;
 Server::Server(const env::Env& env, const ServerOptions& options, Handler handler)
     : env_(env),
       options_(options),
-      handler_(std::move(handler)),
+      handler_(Contained(env.logger, std::move(handler))),
       replies_(options.replies == nullptr ? own_replies_ : *options.replies),
       stop_signal_(env.scheduler),
       stops_(env.scheduler),

@@ -13,6 +13,7 @@
 #include "net/http/gzip.h"
 #include "net/http/server.h"
 #include "rapidcheck/gtest.h"
+#include "tests/support/core/base/exceptions.h"
 #include "tests/support/core/gzip/gzip.h"
 #include "tests/support/net/http/memory_stream.h"
 
@@ -30,6 +31,7 @@ class StreamingTest : public ::testing::Test {
     ~Story() override { --test.alive; }
     absl::StatusOr<Step> Next(std::string& out) override {
       ++test.calls;
+      if (test.throws) ThrowPlanted();
       if (!test.pieces.empty()) {
         out += test.pieces.front();
         test.pieces.pop_front();
@@ -55,6 +57,7 @@ class StreamingTest : public ::testing::Test {
   }
 
   Response Handle(const Request& request) {
+    if (request.path == "/throw") ThrowPlanted();
     if (request.path == "/upload") return TakeIn(request);
     if (request.path == "/plain") return Response::Text(200, absl::StrCat(request.body, "!"));
     Response response;
@@ -124,7 +127,7 @@ class StreamingTest : public ::testing::Test {
   ServerOptions options;
   std::deque<std::string> pieces;
   absl::Status failure;
-  bool over = true;
+  bool over = true, throws = false;
   size_t reads_max = 1'000'000;
   fiber::WaitList more{world.scheduler};
   int alive = 0;
@@ -313,6 +316,17 @@ TEST_F(StreamingTest, ClientAndServerCarryAnything) {
     RC_ASSERT(got == expected);
   });
   EXPECT_TRUE(holds);
+}
+
+TEST_F(StreamingTest, AnExceptionFailsOnlyItsRequest) {
+  const AsInProduction production;
+  Start();
+  EXPECT_THAT(Say("GET /throw HTTP/1.1\r\nHost: h\r\n\r\n"), HasSubstr("HTTP/1.1 500 "));
+  EXPECT_THAT(Say("GET /plain HTTP/1.1\r\nHost: h\r\n\r\n"), HasSubstr("HTTP/1.1 200 "));
+  throws = true;
+  EXPECT_TRUE(absl::EndsWith(Say("GET /story HTTP/1.1\r\nHost: h\r\n\r\n"), "|"));
+  stream.reset();
+  EXPECT_THAT(Say("GET /plain HTTP/1.1\r\nHost: h\r\n\r\n"), HasSubstr("HTTP/1.1 200 "));
 }
 
 }  // namespace

@@ -10,6 +10,7 @@
 #include "gtest/gtest.h"
 #include "net/http2/client.h"
 #include "net/http2/server.h"
+#include "tests/support/core/base/exceptions.h"
 #include "tests/support/net/http/memory_stream.h"
 
 namespace konsul::http2 {
@@ -65,6 +66,7 @@ class Http2Test : public ::testing::Test {
     ~Stream() override { ++test->gone; }
     absl::StatusOr<Step> Next(std::string& out) override {
       ++test->asked;
+      if (throws) ThrowPlanted();
       if (test->fails) return absl::DataLossError("no more");
       if (test->endless) {
         out.assign(10'000, 'x');
@@ -81,10 +83,12 @@ class Http2Test : public ::testing::Test {
       return Step::kWaits;
     }
     Http2Test* test = nullptr;
+    bool throws = false;
   };
 
   Response Handle(const Request& request) {
     ++handled;
+    if (request.path == "/throw") ThrowPlanted();
     if (request.path == "/hold") {
       const absl::Status status = open ? absl::OkStatus() : gate.Wait();
       if (absl::IsCancelled(status)) ++gone;
@@ -106,6 +110,7 @@ class Http2Test : public ::testing::Test {
       Response response;
       auto body = std::make_shared<Stream>();
       body->test = this;
+      body->throws = request.HasQuery("throw");
       response.stream = body;
       return response;
     }
@@ -446,6 +451,14 @@ TEST_F(Http2Test, AnOverlongHeadIsRefused) {
   ASSERT_TRUE(response.ok()) << response.status();
   EXPECT_EQ(response->status, 431);
   EXPECT_EQ(Do(Request::Make("GET", "/%zz"))->status, 400);
+}
+
+TEST_F(Http2Test, AnExceptionFailsOnlyItsRequest) {
+  const AsInProduction production;
+  Start();
+  EXPECT_EQ(Get("/throw"), "500 Internal error: the log has the details");
+  EXPECT_FALSE(Do(Request::Make("GET", "/stream?throw")).ok());
+  EXPECT_EQ(Get("/204"), "204 ");
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/base/check.h"
+#include "core/http/contained.h"
 #include "net/http2/server_connection.h"
 
 namespace konsul::http2 {
@@ -10,7 +11,7 @@ namespace konsul::http2 {
 Server::Server(const env::Env& env, const ServerOptions& options, http::Handler handler)
     : env_(env),
       options_(options),
-      handler_(std::move(handler)),
+      handler_(http::Contained(env.logger, std::move(handler))),
       replies_(options.replies == nullptr ? own_replies_ : *options.replies),
       stops_(env.scheduler),
       all_gone_(env.scheduler),

@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/check.h"
 #include "core/base/status.h"
+#include "core/http/contained.h"
 #include "net/http2/fields.h"
 
 namespace konsul::http2 {
@@ -249,7 +250,8 @@ void ServerConnection::SendBody(const std::shared_ptr<Work>& work) {
   while (work->unsent() <= Session::kSendAhead) {
     work->body->answer_now = !MayPark(*work);
     piece.clear();
-    const absl::StatusOr<http::BodyStream::Step> step = work->body->Next(piece);
+    const absl::StatusOr<http::BodyStream::Step> step =
+        http::NextChunk(server_.env_.logger, *work->body, piece);
     if (server_.env_.scheduler.cancelled() || work->over) return;
     if (!step.ok()) {
       server_.env_.logger.Warn("http2", "a reply could not be finished",

@@ -2,6 +2,7 @@
 
 #include "absl/strings/escaping.h"
 #include "core/base/check.h"
+#include "core/base/contain.h"
 #include "core/base/fixed.h"
 #include "core/edge/store/topic.h"
 #include "core/fiber/continuation.h"
@@ -113,10 +114,15 @@ void Connection::AwaitInput() {
 
 void Connection::Read() {
   if (env_.scheduler.cancelled()) return;
-  for (; !closed_ && !waiting_.empty() && TryPublish(waiting_.front()); waiting_.pop_front()) {
-    waiting_bytes_ -= CostOf(waiting_.front());
-    retries_.Reset();
-  }
+  const auto serve = [this](const auto& step) {
+    if (!Contain(env_.logger, "MQTT packet", step).ok()) Close(kUnspecified);
+  };
+  serve([this] {
+    for (; !closed_ && !waiting_.empty() && TryPublish(waiting_.front()); waiting_.pop_front()) {
+      waiting_bytes_ -= CostOf(waiting_.front());
+      retries_.Reset();
+    }
+  });
   if (IsReading()) {
     std::vector<std::string>& buffers = broker_.buffers_;
     if (buffers.empty()) buffers.emplace_back(kReadBytes, '\0');
@@ -124,7 +130,7 @@ void Connection::Read() {
     buffers.pop_back();
     const absl::StatusOr<size_t> size = stream_->Read(absl::MakeSpan(buffer), env_.After(1ms));
     if (env_.scheduler.cancelled()) return;
-    Consume(absl::string_view(buffer).substr(0, size.value_or(0)));
+    serve([&] { Consume(absl::string_view(buffer).substr(0, size.value_or(0))); });
     if (buffers.size() < kBuffersKept) buffers.push_back(std::move(buffer));
     if (size.ok() ? *size == 0 : !absl::IsDeadlineExceeded(size.status())) {
       Close(kUnspecified);

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/check.h"
+#include "core/base/contain.h"
 #include "core/base/status.h"
 #include "net/reactor/entropy.h"
 #include "net/reactor/errors.h"
@@ -77,7 +78,9 @@ void RealWorld::Run(std::function<void()> main_body) {
     main_body();
     ended = true;
   });
+  const bool before = SurviveExceptions(true);
   reactor_.RunUntil([&] { return ended && group.empty(); });
+  SurviveExceptions(before);
 }
 
 absl::StatusOr<int> RealWorld::NextSignal(Instant deadline) {

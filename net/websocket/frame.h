@@ -30,6 +30,7 @@ enum class CloseCode : uint16_t {
   kInvalidData = 1007,
   kPolicyViolation = 1008,
   kTooBig = 1009,
+  kInternalError = 1011,
 };
 
 // A complete text message, or a control frame.

@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "core/api/caller.h"
+#include "core/base/contain.h"
 #include "core/env/network.h"
 #include "core/fiber/scheduler.h"
 #include "net/http/connection.h"
@@ -58,7 +59,11 @@ class Gateway::Session final : public http::Upgrade {
     Socket socket(backend_.env, stream, early, kHeartbeat, backend_.limits, backend_.replies);
     socket_ = &socket;
     if (draining_) Drain();
-    while (const std::optional<std::string> text = socket.Receive()) Execute(*text);
+    while (const std::optional<std::string> text = socket.Receive()) {
+      const absl::Status status =
+          Contain(backend_.env.logger, "WebSocket command", [&] { Execute(*text); });
+      if (!status.ok()) socket.Close(CloseCode::kInternalError, status.message());
+    }
     fibers_.Cancel();
     fibers_.Join();
     socket.Finish();

@@ -16,6 +16,7 @@
 #include "gtest/gtest.h"
 #include "net/http/server.h"
 #include "net/websocket/client.h"
+#include "tests/support/core/base/exceptions.h"
 #include "tests/support/net/http/memory_stream.h"
 
 namespace konsul::websocket {
@@ -66,6 +67,7 @@ class GatewayTest : public ::testing::Test {
 
   http::Response Api(const http::Request& request) {
     requests.push_back(request.target);
+    if (result == "throw") ThrowPlanted();
     if (request.path == "/v1/stream") return api::EventReply(std::make_unique<Source>(*this));
     http::Response response = http::Response::Json(200, result);
     response.headers.Set("X-Consul-Index", absl::StrCat(index));
@@ -371,6 +373,18 @@ TEST_F(GatewayTest, ShutdownDoesNotWaitLongForTheClient) {
     Pass(1s);
     EXPECT_TRUE(server->Stop(Soon()).ok());
     EXPECT_EQ(Next(), "close 1001");
+  });
+}
+
+TEST_F(GatewayTest, AnExceptionEndsOnlyItsSubscription) {
+  const AsInProduction production;
+  Run([&] {
+    result = "throw";
+    Send(Subscription("a", kQuery));
+    EXPECT_THAT(Next(), HasSubstr("Internal error"));
+    result = "7";
+    Send(Subscription("a", kQuery));
+    EXPECT_THAT(Next(), HasSubstr("result"));
   });
 }
 

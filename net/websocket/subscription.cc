@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "core/api/reply.h"
+#include "core/base/contain.h"
 #include "core/base/hash.h"
 #include "core/base/status.h"
 #include "core/base/time.h"
@@ -133,8 +134,9 @@ absl::StatusOr<std::string> Subscription::FollowQuery() {
 
 std::string Follow(const Backend& backend, const Command& command, Socket& socket) {
   Subscription subscription(backend, command, socket);
-  absl::StatusOr<std::string> last =
-      command.query ? subscription.FollowQuery() : subscription.FollowStream();
+  absl::StatusOr<std::string> last = Contain(backend.env.logger, "WebSocket subscription", [&] {
+    return command.query ? subscription.FollowQuery() : subscription.FollowStream();
+  });
   if (last.ok()) return *std::move(last);
   const http::Response error = api::ErrorReply(last.status());
   return ErrorMessage(command.id, error.status, error.body);

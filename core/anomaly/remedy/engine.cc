@@ -9,6 +9,7 @@
 #include "core/anomaly/remedy/plan.h"
 #include "core/anomaly/task_loop.h"
 #include "core/api/execute.h"
+#include "core/base/contain.h"
 
 namespace konsul::remedy {
 namespace {
@@ -106,7 +107,7 @@ class Engine {
   void StartDriver(uint64_t id) {
     if (!driven_.insert(id).second) return;
     drivers_.Spawn("remediation-run", [this, id] {
-      Drive(node_, id);
+      Contain(node_.env.logger, "remediation run", [&] { Drive(node_, id); }).IgnoreError();
       KONSUL_CHECK(driven_.contains(id));
       driven_.erase(id);
     });

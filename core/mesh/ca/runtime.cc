@@ -13,6 +13,7 @@
 #include "core/api/execute.h"
 #include "core/api/federation.h"
 #include "core/api/runtimes.h"
+#include "core/base/contain.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
 #include "core/env/backoff.h"
@@ -105,7 +106,8 @@ void Runtime::KeepTokenIfUsed() {
     const env::Env& env = node_.env;
     Instant warn_at = Instant::Past();
     while (env.Sleep(kTokenInterval).ok()) {
-      const absl::Status status = RefreshToken();
+      const absl::Status status =
+          Contain(env.logger, "Vault login", [this] { return RefreshToken(); });
       if (status.ok() || absl::IsCancelled(status)) continue;
       ++failures_;
       if (env.clock.Now() < warn_at) continue;
@@ -139,7 +141,8 @@ void Runtime::Run() {
     if (node_.cluster.Stats().role != raft::Role::kLeader) continue;
     if (node_.store.CountRows(Root::kTable) == 0) continue;  // an older snapshot was restored
     const bool check_root = env.clock.Now() >= check_at;
-    const absl::Status status = Maintain(check_root);
+    const absl::Status status =
+        Contain(env.logger, "mesh CA", [&] { return Maintain(check_root); });
     if (absl::IsCancelled(status)) return;
     pause = status.ok() ? kInterval : backoff.Next();
     if (status.ok()) {

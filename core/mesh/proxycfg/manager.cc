@@ -18,6 +18,7 @@
 #include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
 #include "core/base/check.h"
+#include "core/base/contain.h"
 #include "core/env/env.h"
 #include "core/fiber/scheduler.h"
 #include "core/http/message.h"
@@ -74,11 +75,12 @@ void Proxy::OnChange(bool endpoints) {
 void Proxy::Publish() {
   KONSUL_CHECK(status_.ok(), "a proxy is configured after its end");
   queued_ = false;
-  if (std::exchange(rebuild_, false) || snapshot_ == nullptr) {
-    Rebuild();
-  } else {
-    ReplaceEndpoints();
-  }
+  const bool rebuilds = std::exchange(rebuild_, false) || snapshot_ == nullptr;
+  const absl::Status status = Contain(registry_.watches.logger(), "proxy configuration",
+                                      [&] { rebuilds ? Rebuild() : ReplaceEndpoints(); });
+  if (status.ok()) return;
+  ReleaseUnused();  // so that End also leaves the watches that the failed attempt has joined
+  End(status);
 }
 
 void Proxy::SetSnapshot(Snapshot snapshot) {

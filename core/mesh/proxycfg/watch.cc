@@ -14,6 +14,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "core/base/check.h"
+#include "core/base/contain.h"
 #include "core/base/time.h"
 #include "core/env/env.h"
 #include "core/fiber/continuation.h"
@@ -194,8 +195,9 @@ Duration Watch::Take(http::Response response) {
     return Fail(std::move(read), true);
   }
   if (!Contents::Accepts(format_, response)) return Fail(ErrorOf(response), IsOutage(response));
-  absl::StatusOr<std::shared_ptr<const Content>> parsed =
-      owner_.contents_.Parse(format_, response, content_.get());
+  absl::StatusOr<std::shared_ptr<const Content>> parsed = Contain(env.logger, "proxy watch", [&] {
+    return owner_.contents_.Parse(format_, response, content_.get());
+  });
   if (!parsed.ok()) return Fail(parsed.status(), false);
 
   const std::shared_ptr<const Content> before = std::exchange(content_, *std::move(parsed));

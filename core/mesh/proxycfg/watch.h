@@ -124,6 +124,7 @@ class Watches {
 
   size_t size() const { return all_.size(); }
   size_t failing() const;
+  Logger& logger() const { return env_.logger; }
 
  private:
   friend class Watch;

@@ -23,6 +23,7 @@
 #include "core/api/namespaces.h"
 #include "core/api/node.h"
 #include "core/base/check.h"
+#include "core/base/contain.h"
 #include "core/base/status.h"
 #include "core/base/time.h"
 #include "core/fiber/continuation.h"
@@ -110,7 +111,8 @@ void Proxies::Park(Stream& stream, Instant deadline) {
   if (stream.subscription != nullptr) continuation->WaitIn(stream.subscription->changed());
   if (deadline == Instant::Past() || stream.evicted) continuation->Wake();
   fibers_.Park(std::move(continuation), "xds-stream", deadline, [this, &stream] {
-    const absl::StatusOr<Instant> next = Step(stream);
+    const absl::StatusOr<Instant> next =
+        Contain(node_.env.logger, "xDS stream", [&] { return Step(stream); });
     if (node_.env.scheduler.cancelled()) {
       End(stream, absl::UnavailableError("the agent is shutting down"));
     } else if (!next.ok()) {
