@@ -4,7 +4,7 @@ if(KONSUL_TESTS AND TARGET konsul)
   konsul_script_tests(cluster SMOKE acl acl_matrix agent auto_config autopilot basics blocking browse chain cli config_entries configuration datacenters discovery
                       divergence dns forwarding gossip http2 idempotency intentions lock mesh_ca namespace_matrix namespaces operations_page proxy quotas released roles saml secret_prefixes segments secure sidecars snapshot stream stress
                       oidc tls_checks chaos_schema ui_serving versions websocket
-                      apply_example consul_inputs graphql_basics schemas_basics assistants references)
+                      apply_example consul_inputs graphql_basics schemas_basics assistants references wrong_types shown_fields)
   set_tests_properties(cluster.upgrade PROPERTIES LABELS upgrades)
   # The experiments have objectives for the failover time.
   set_tests_properties(cluster.chaos_experiments PROPERTIES RUN_SERIAL ON TIMEOUT 1200)
