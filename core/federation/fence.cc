@@ -49,7 +49,9 @@ absl::StatusOr<bool> IsFenced(const state::ReadTxn& txn, const WrittenRow& row) 
   // A command may name any table.
   if (row.table >= Table{state::kTableCount}) return false;
   if (row.when == WrittenRow::When::kAlways) return true;
-  const bool missing = row.when == WrittenRow::When::kUnlessLocal && !txn.Get(row.table, row.key);
+  const bool can_exist = !row.key.empty() && row.key.size() <= state::TableStore::kMaxKeySize;
+  const bool missing =
+      row.when == WrittenRow::When::kUnlessLocal && !(can_exist && txn.Get(row.table, row.key));
   KONSUL_ASSIGN_OR_RETURN(const std::string portable, PortableOf(txn, RowId(row.table, row.key)));
   return missing || !portable.empty();
 }

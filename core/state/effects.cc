@@ -46,8 +46,6 @@ absl::Status Effects::Put(Table table, absl::string_view key, absl::string_view 
 }
 
 absl::Status Effects::Delete(Table table, absl::string_view key) {
-  // No row has such a key. The store would abort on it, on every server and at every restart.
-  if (key.empty() || key.size() > TableStore::kMaxKeySize) return absl::OkStatus();
   KONSUL_RETURN_IF_ERROR(Pull(table, key, std::nullopt, /*before=*/true));
   KONSUL_RETURN_IF_ERROR(Replay(table, key, std::nullopt));
   KONSUL_RETURN_IF_ERROR(PutIndex(InfoOf(table).changed));

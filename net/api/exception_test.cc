@@ -4,6 +4,7 @@
 
 #include "core/acl/commands.h"
 #include "core/env/restarting.h"
+#include "core/federation/commands.h"
 #include "core/state/command.h"
 #include "core/state/level.h"
 #include "gmock/gmock.h"
@@ -43,7 +44,10 @@ TEST_F(ExceptionTest, ACommittedRemovalOfAnImpossibleKeyIsApplied) {
   const auto apply = [&](const auto& command) {
     return consensus_.machine().Apply({{consensus_.applied() + 1, state::EncodeCommand(command)}});
   };
-  ASSERT_TRUE(apply(state::RaiseLevel{state::kLevelSecurity}).ok());
+  ASSERT_TRUE(apply(state::RaiseLevel{state::kLevelMax}).ok());
+  // With replication settings, the fence looks up the rows that a command names.
+  ASSERT_TRUE(apply(federation::Configure{{.self = "dc1"}}).ok());
+  ASSERT_EQ(store_.CountRows(federation::Settings::kTable), 1U);
   const std::string key(state::TableStore::kMaxKeySize + 1, 'k');
   const auto results = apply(acl::Remove{state::Table::kAclMethods, {key}});
   EXPECT_TRUE(record::Decode<state::Outcome>(results.value().front()).value().success);

@@ -43,6 +43,9 @@ class Reader : public Base {
   explicit Reader(const View& view) : view_(view) {}
 
   std::optional<absl::string_view> Get(Table table, absl::string_view key) const override {
+    // Keys come from requests. LMDB's wrapper would abort, and if that happened while a command is
+    // applied, it would do so on every server and at every restart.
+    if (key.empty() || key.size() > state::TableStore::kMaxKeySize) return std::nullopt;
     return view_.Get(table, key, large_);
   }
   void Scan(Table table, absl::string_view from,
