@@ -175,15 +175,7 @@ void Session::StartClient(const Member& client) {
   });
 }
 
-checkers::Damage Session::DamageNow() const {
-  checkers::Damage damage;
-  for (const Injection* fault : director_.Running()) {
-    for (const Link& link : fault->links) damage.links.insert({link.from, link.to});
-    if (!ConcernsLinks(fault->kind))
-      damage.hosts.insert(fault->targets.begin(), fault->targets.end());
-  }
-  return damage;
-}
+checkers::Damage Session::DamageNow() const { return checkers::DamageOf(director_.Running()); }
 
 void Session::FaultPhase() {
   Phase("faults");
@@ -191,7 +183,7 @@ void Session::FaultPhase() {
   const Liveness& liveness = experiment_.liveness;
   checkers::Availability availability(NamesOf(cluster_, Role::kServer),
                                       NamesOf(cluster_, Role::kClient), liveness.progress,
-                                      liveness.leaders_max, findings_);
+                                      liveness.leaders_max, findings_, context_.timeout);
   const bool watched = liveness.progress > 0s;
   if (watched) availability.OnDamage(faults_began_, {});
   for (const auto& workload : workloads_) workload->BeginFaults();

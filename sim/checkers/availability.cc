@@ -25,7 +25,36 @@ bool Connected(const Damage& damage, const std::vector<std::string>& servers,
   return true;
 }
 
+// How much longer a write may take.
+Duration Slowdown(const Damage& damage, const std::vector<std::string>& servers,
+                  const std::vector<std::string>& clients) {
+  Damage without_slow = damage;
+  Duration slowest{};
+  for (const auto& [host, delay] : damage.slow_disks) {
+    without_slow.hosts.insert(host);
+    slowest = std::max(slowest, delay);
+  }
+  if (MajorityIsWell(without_slow, servers, clients)) return {};
+  return Availability::kSyncsPerWrite * slowest;
+}
+
 }  // namespace
+
+Damage DamageOf(const std::vector<const chaos::Injection*>& faults) {
+  Damage damage;
+  for (const chaos::Injection* fault : faults) {
+    for (const chaos::Link& link : fault->links) damage.links.insert({link.from, link.to});
+    if (chaos::ConcernsLinks(fault->kind)) continue;
+    for (const std::string& host : fault->targets) {
+      if (fault->kind == chaos::Injection::Kind::kIoLatency) {
+        damage.slow_disks[host] += std::get<chaos::IoChaos>(fault->body).delay;
+      } else {
+        damage.hosts.insert(host);
+      }
+    }
+  }
+  return damage;
+}
 
 bool MajorityIsWell(const Damage& damage, const std::vector<std::string>& servers,
                     const std::vector<std::string>& clients) {
@@ -47,17 +76,19 @@ bool MajorityIsWell(const Damage& damage, const std::vector<std::string>& server
 
 Availability::Availability(std::vector<std::string> servers, std::vector<std::string> clients,
                            Duration progress, std::optional<uint64_t> leaders_max,
-                           Findings& findings)
+                           Findings& findings, Duration client_timeout)
     : servers_(std::move(servers)),
       clients_(std::move(clients)),
       progress_(progress),
       leaders_max_(leaders_max),
-      findings_(findings) {}
+      findings_(findings),
+      client_timeout_(client_timeout) {}
 
 void Availability::OnDamage(Duration now, const Damage& damage) {
   if (calm_ && damage == damage_) return;
   damage_ = damage;
   calm_ = MajorityIsWell(damage, servers_, clients_);
+  slowdown_ = Slowdown(damage, servers_, clients_);
   since_ = now;
   leaders_ = 0;
 }
@@ -76,9 +107,10 @@ void Availability::Check(Duration now) {
     calm_ = false;
     return;
   }
-  if (now < since_ + progress_) return;
+  const Duration bound = progress_ + slowdown_;
+  if (now < since_ + bound || slowdown_ > client_timeout_) return;
   ++judged_;
-  if (now <= std::max(last_ack_, since_) + progress_) return;
+  if (now <= std::max(last_ack_, since_) + bound) return;
   findings_.Report("liveness",
                    absl::StrFormat("no write was acknowledged from %.3fs to %.3fs, while %s",
                                    ToSeconds(last_ack_), ToSeconds(now), Describe()));
@@ -93,6 +125,10 @@ std::string Availability::Describe() const {
   if (!damage_.links.empty()) {
     absl::StrAppend(&out, out.empty() ? "only" : " and", " links were (",
                     absl::StrJoin(damage_.links, " ", absl::PairFormatter("->")), ")");
+  }
+  for (const auto& [host, delay] : damage_.slow_disks) {
+    absl::StrAppend(&out, out.empty() ? "only " : " and ", host, " synced ", ToSeconds(delay),
+                    " s slower");
   }
   return out.empty() ? "nothing was broken" : out;
 }

@@ -492,6 +492,45 @@ TEST_F(AvailabilityTest, ALeaderStaysInOffice) {
             "2 leaders came and went from 2.000s to 4.000s, while only links were (n1->n3)");
 }
 
+const Damage kAllDisksSlow = {.slow_disks = {{"n1", 1s}, {"n2", 1s}, {"n3", 2s}}};
+
+TEST_F(AvailabilityTest, SlowDisksDelayWritesButDoNotStopThem) {
+  checker_.OnDamage(0s, kAllDisksSlow);
+  checker_.Check(13s);
+  EXPECT_TRUE(findings_.empty());
+  checker_.Check(13100ms);
+  ASSERT_EQ(FirstOracle(findings_), "liveness");
+  EXPECT_EQ(findings_.list()[0].text,
+            "no write was acknowledged from 0.000s to 13.100s, while only n1 synced 1 s slower and "
+            "n2 synced 1 s slower and n3 synced 2 s slower");
+}
+
+TEST_F(AvailabilityTest, ASlowMinorityExcusesNoDelay) {
+  checker_.OnDamage(0s, {.slow_disks = {{"n1", 2s}}});
+  checker_.Check(5100ms);
+  EXPECT_EQ(FirstOracle(findings_), "liveness");
+}
+
+TEST_F(AvailabilityTest, SlowDisksKeepTheLeaderEvenIfClientsTimeOut) {
+  Availability checker({"n1", "n2", "n3"}, {"c1"}, 5s, 1, findings_, /*client_timeout=*/2s);
+  checker.OnDamage(0s, kAllDisksSlow);
+  checker.OnLeader();
+  checker.Check(60s);
+  EXPECT_TRUE(findings_.empty());
+  checker.OnLeader();
+  checker.Check(61s);
+  EXPECT_EQ(FirstOracle(findings_), "liveness");
+}
+
+TEST(DamageOf, AddsUpOverlappingDiskLatencies) {
+  using Kind = chaos::Injection::Kind;
+  const chaos::Injection slow = {
+      .kind = Kind::kIoLatency, .targets = {"n1"}, .body = chaos::IoChaos{.delay = 1s}};
+  const chaos::Injection stall = {.kind = Kind::kIoStall, .targets = {"n2"}};
+  const chaos::Injection cut = {.kind = Kind::kCut, .targets = {"n3"}, .links = {{"n3", "n1"}}};
+  EXPECT_EQ(DamageOf({&slow, &slow, &stall, &cut}), (Damage{{"n2"}, {{"n3", "n1"}}, {{"n1", 2s}}}));
+}
+
 TEST(StateDigest, WhatSnapshotAndLogMakeIsCompared) {
   Findings findings;
   StateDigest checker(findings);

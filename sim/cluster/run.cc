@@ -55,7 +55,7 @@ Run::Run(const chaos::Experiment& experiment, const RunOptions& options)
       director_(experiment, world_.Fork("chaos")),
       availability_(NamesOf("n", experiment.datacenters[0].servers),
                     NamesOf("c", experiment.datacenters[0].clients), experiment.liveness.progress,
-                    experiment.liveness.leaders_max, findings_) {
+                    experiment.liveness.leaders_max, findings_, tunables_.client_timeout) {
   context_.recorder = options.recorder;
   context_.timeout = tunables_.client_timeout;
   context_.provisioner = &provisioner_;
@@ -156,12 +156,7 @@ void Run::FaultPhase() {
 }
 
 checkers::Damage Run::DamageNow() {
-  checkers::Damage damage;
-  for (const chaos::Injection* fault : director_.Running()) {
-    const bool links = chaos::ConcernsLinks(fault->kind);
-    for (const auto& link : fault->links) damage.links.insert({link.from, link.to});
-    if (!links) damage.hosts.insert(fault->targets.begin(), fault->targets.end());
-  }
+  checkers::Damage damage = checkers::DamageOf(director_.Running());
   for (const auto& server : cluster_.servers()) {
     if (server->broken()) damage.hosts.insert(server->name());
   }
