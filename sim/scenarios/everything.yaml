@@ -55,6 +55,7 @@ spec:
     - {name: edge, type: edge}
     - {name: peering, type: peering}
     - {name: portal, type: portal-model}
+    - {name: applications, type: application}
     # Alternatives: a seed takes at most one of them.
     - {name: federation, type: federation, keys: 3, rate: 10/s}
     - {name: global, type: federation, keys: 3, rate: 10/s, globalTokens: true}

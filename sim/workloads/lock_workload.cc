@@ -1,15 +1,15 @@
 // Clients of locks and transactions work while faults happen and until all clients stop. Then none
 // of them renews anything any more, and whatever sessions there are have to end, though the
 // leadership is handed on all the time.
+#include <algorithm>
 #include <memory>
 #include <string>
 
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_replace.h"
 #include "cmd/node/node.h"
 #include "core/base/status.h"
 #include "net/http/client.h"
+#include "sim/workloads/episode.h"
 #include "sim/workloads/lock_clients.h"
 #include "sim/workloads/workload.h"
 
@@ -115,9 +115,12 @@ class LockWorkload final : public Workload, private checkers::ServerOracle {
     clients_.expiry.OnAppend(now, output.ready.entries);
   }
 
-  // Those of other workloads have no TTL.
+  // Those of other workloads have a name or no TTL.
   static bool HasOwn(const std::string& sessions) {
-    return absl::StrContains(absl::StrReplaceAll(sessions, {{R"("TTL":"")", ""}}), R"("TTL":)");
+    const Json list = ParseJson(sessions);
+    return !list.is_array() || std::ranges::any_of(list.get_array(), [](const Json& session) {
+      return TextAt(session, "/Name").empty() && !TextAt(session, "/TTL").empty();
+    });
   }
 
   // With a session of its own beside those that were left behind.

@@ -34,6 +34,7 @@ constexpr Duration kSameState = 1s;
 struct Reply {
   checkers::DnsAnswers::Answer programs;
   std::vector<std::string> addresses;  // of the name itself
+  Resolved last;                       // of these
   Duration absence{};                  // for how long nobody need ask again
 };
 
@@ -73,6 +74,7 @@ void ReadRecord(dns::Reader& reader, const dns::Name& asked, Reply& reply,
   const absl::string_view bytes = reader.Bytes(size);
   if (type == Type::kA && bytes.size() == 4) {
     if (owner == asked) reply.addresses.push_back(dns::AddressText(bytes));
+    if (owner == asked) reply.last = {dns::Reader(bytes).U32(), std::chrono::seconds(ttl)};
     more[owner.ToText()] = dns::AddressText(bytes);
   } else if (type == Type::kSrv) {
     (void)data.U16();
@@ -148,6 +150,13 @@ std::string OtherAddress(uint32_t address) {
 absl::StatusOr<std::string> AskDns(const env::Env& env, const std::string& host,
                                    const std::string& question, bool tcp) {
   return (tcp ? &ByTcp : &ByUdp)(env, {host, kDnsPort}, question);
+}
+
+absl::StatusOr<Resolved> Resolve(const env::Env& env, const std::string& host,
+                                 absl::string_view name) {
+  KONSUL_ASSIGN_OR_RETURN(const Reply reply,
+                          Ask(env, {.http = {host}}, name, Type::kA, Transport::kUdp));
+  return reply.addresses.empty() ? Resolved{.ttl = reply.absence} : reply.last;
 }
 
 NameClients::NameClients(Context& context, std::function<std::vector<Machine>()> machines)

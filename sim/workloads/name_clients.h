@@ -30,6 +30,15 @@ inline constexpr uint16_t kDnsPort = 8600;
 absl::StatusOr<std::string> AskDns(const env::Env& env, const std::string& host,
                                    const std::string& question, bool tcp);
 
+// The A record of a name, or its absence, and for how long that may be cached.
+struct Resolved {
+  uint32_t address = 0;  // 0: there is none
+  Duration ttl{};
+};
+// Suspends. Queries a node by UDP; fails if it does not respond or reports a failure.
+absl::StatusOr<Resolved> Resolve(const env::Env& env, const std::string& host,
+                                 absl::string_view name);
+
 // Owned by the workload that runs the programs, and made in its constructor. Not from fibers, where
 // nothing else is said.
 class NameClients {

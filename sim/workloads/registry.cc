@@ -70,6 +70,7 @@ WorkloadType EdgeNodes();
 WorkloadType Peerings();
 WorkloadType VirtualAddresses();
 WorkloadType PortalModel();
+WorkloadType Applications();
 
 const std::vector<WorkloadType>& WorkloadTypes() {
   // In the order in which they get their machines and their numbers in the history.
@@ -132,7 +133,8 @@ const std::vector<WorkloadType>& WorkloadTypes() {
                                                                EdgeNodes(),
                                                                Peerings(),
                                                                VirtualAddresses(),
-                                                               PortalModel()};
+                                                               PortalModel(),
+                                                               Applications()};
   return *all;
 }
 
