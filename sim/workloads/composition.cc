@@ -8,6 +8,7 @@
 #include "chaos/reader.h"
 #include "chaos/target_check.h"
 #include "cmd/node/node.h"
+#include "sim/workloads/application.h"
 #include "sim/workloads/token_admin.h"
 
 namespace konsul::workloads {
@@ -19,6 +20,11 @@ using chaos::Operator;
 constexpr std::pair<Condition, const char*> kConflicts[] = {
     {kOpenGossip, "its members have no gossip key"},
     {kPrimary, "it writes to the first datacenter, which would be a read-only standby"}};
+// Workloads that read, delete or validate every key under a prefix. An item's keys begin with its
+// name.
+constexpr std::pair<const char*, const char*> kOwnedPrefixes[] = {
+    {"tree", "tree/"}, {"history", "versioned/"}, {"schema", "typed/"},
+    {"edge", "edge/"}, {"greedy", "greedy"},      {"application", kApplicationKeys}};
 constexpr uint32_t Operator::* kMembershipActions[] = {
     &Operator::remove, &Operator::add, &Operator::readmit, &Operator::leave, &Operator::replace};
 
@@ -34,6 +40,18 @@ uint32_t NeedsOf(const Experiment& experiment) {
 
 bool ChangesMembers(const Operator& op) {
   return std::ranges::any_of(kMembershipActions, [&](auto action) { return op.*action > 0; });
+}
+
+std::string PrefixConflict(const Experiment& experiment, const WorkloadType& type) {
+  for (const auto& [owner, prefix] : kOwnedPrefixes) {
+    for (const chaos::Workload& item : experiment.workloads) {
+      const bool has_keys = item.has_kv_clients() || item.Get("lockers") > 0;
+      if (type.name != owner || !has_keys || !(item.name + "/").starts_with(prefix)) continue;
+      return absl::StrCat("the keys of the item \"", item.name, "\" are under \"", prefix,
+                          "\", which the workload \"", owner, "\" uses; rename the item");
+    }
+  }
+  return "";
 }
 
 class Acls final : public Workload {
@@ -116,6 +134,10 @@ std::vector<std::string> FeaturesOf(const Experiment& experiment) {
 
 std::string Conflict(const Experiment& experiment) {
   const std::vector<const WorkloadType*> types = TypesOf(experiment);
+  for (const WorkloadType* type : types) {
+    if (std::string conflict = PrefixConflict(experiment, *type); !conflict.empty())
+      return conflict;
+  }
   for (const auto& [condition, why] : kConflicts) {
     for (const WorkloadType* a : types) {
       for (const WorkloadType* b : types) {

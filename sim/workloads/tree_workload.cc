@@ -211,6 +211,7 @@ class TreeWorkload final : public Workload {
  public:
   TreeWorkload(Context& context, size_t clients)
       : context_(context), host_(context.AddHost("trees")) {
+    watchers_.own_keys = {std::begin(kKeys), std::end(kKeys)};
     for (const char* key : {"tree/a/0", "tree/b/3"}) oracle_.Add(key, /*prefix=*/false);
     for (const char* prefix : {"tree", "tree/a/", "tree/b/1"}) oracle_.Add(prefix, /*prefix=*/true);
     for (size_t i = 0; i < oracle_.size(); ++i) {

@@ -190,6 +190,7 @@ class WatchWorkload final : public Workload {
       const uint32_t number = context.AddClient(absl::StrCat("watcher ", i, " ", oracle_.key(i)));
       if (i == 0) watchers_.first_client = number;
     }
+    watchers_.own_keys = {plan_.keys.begin(), plan_.keys.end()};
     plan_.client = context.AddClient("watched changes");
     plan_.restores = context.experiment.Get("restores") > 0;
   }

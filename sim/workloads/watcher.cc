@@ -94,6 +94,10 @@ class Watcher {
                        reply.status, ": ", reply.body.substr(0, 200)));
       return false;
     }
+    if (!shared_.own_keys.empty()) {
+      std::erase_if(*values,
+                    [&](const auto& row) { return !shared_.own_keys.contains(row.first); });
+    }
     const auto own = values->find(key_);
     End(Outcome::kOk, own == values->end() ? std::nullopt : std::make_optional(own->second));
     ++shared_.answers;

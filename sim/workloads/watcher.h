@@ -7,6 +7,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <set>
 #include <string>
 
 #include "absl/functional/function_ref.h"
@@ -33,6 +34,8 @@ struct Watchers {
   checkers::WatchCompleteness& oracle;
   std::string path = "/v1/kv/";  // before the key, which may have parameters of its own
   ReadWatched read = &ReadKeys;
+  // The keys of this workload, if others may write under a watched prefix. Their keys are ignored.
+  std::set<std::string> own_keys = {};
   uint32_t first_client = 0;    // their numbers in the history
   Duration longest_wait = 10s;  // for ?wait
   uint64_t answers = 0;

@@ -69,6 +69,18 @@ TEST(Composition, AConflictIsRefusedWithItsReason) {
       HasSubstr(R"("gossip-member" cannot run with "rotation": its members have no)"));
 }
 
+TEST(Composition, AnItemCannotUseThePrefixOfAnotherWorkload) {
+  EXPECT_THAT(Combined("{name: tree, type: kv, treeClients: 1}").status().message(),
+              HasSubstr(R"(the keys of the item "tree" are under "tree/")"));
+  EXPECT_TRUE(Combined("{name: tree, type: kv}").ok());
+  EXPECT_TRUE(Combined("{name: tree, type: tree}").ok());
+}
+
+TEST(Composition, PrefixWatchersIgnoreTheKeysOfOtherWorkloads) {
+  RunCombined(Combined("{name: a, type: kv, rate: 5/s, watchers: 3, lockers: 3, streamers: 1}", 0));
+  RunCombined(Combined("{name: treetop, type: kv, rate: 5/s, treeClients: 1}", 0));
+}
+
 TEST(Composition, WhatIsSwitchedOffIsReported) {
   EXPECT_THAT(RunCombined(Combined("{name: a, type: program}", 0)).unchecked,
               ElementsAre(Pair("program", "the first datacenter has no agents")));
