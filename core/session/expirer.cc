@@ -21,6 +21,15 @@ using state::Table;
 constexpr size_t kAtOnce = 512;
 constexpr Duration kProposalTimeout = 5s;
 constexpr Table kFollowed[] = {Table::kRenewals, Table::kLockDelays};
+// Clients written for Consul turn the lock delay off with this value, since 0 may mean the default.
+constexpr Duration kNominalLockDelay = 1ms;
+
+// Consul expires a session after twice its TTL. A lock delay hides that difference from the holder.
+// Patroni has none, and requests half of the time for which its primary may go on accepting writes.
+Duration Lifetime(const Session& session) {
+  const bool unprotected = session.lock_delay > 0s && session.lock_delay <= kNominalLockDelay;
+  return unprotected ? 2 * session.ttl : session.ttl;
+}
 
 }  // namespace
 
@@ -89,7 +98,7 @@ void Expirer::Renewed(absl::string_view id, Duration at) {
     sessions_.Remove(id);
     return;
   }
-  sessions_.Add(id, *since, After(at, (*session)->ttl));
+  sessions_.Add(id, *since, After(at, Lifetime(**session)));
 }
 
 void Expirer::Delayed(absl::string_view key, Duration at) {
