@@ -13,6 +13,7 @@
 #include "absl/strings/strip.h"
 #include "chaos/cron.h"
 #include "chaos/describe.h"
+#include "chaos/stale_servers.h"
 #include "chaos/strength.h"
 #include "core/base/status.h"
 
@@ -116,12 +117,16 @@ void Describe(MapIo& body, MapIo& fault, PodChaos& pod) {
     }
     restart.Flag("loseUnsynced", pod.lose_unsynced);
     restart.Flag("wipe", pod.wipe);
+    restart.Time("rollback", pod.rollback, 1ms, kRollbackMax);
     restart.Flag("move", pod.move);
     restart.Optional("version", pod.version,
                      [&](uint32_t& version) { restart.Number("version", version, 0, 1000); });
   });
   if (pod.grace_period > 0 && (pod.lose_unsynced || pod.wipe || pod.move)) {
     body.Problem("gracePeriod", "gracePeriod does not go with loseUnsynced, wipe or move");
+  }
+  if (pod.rollback > 0s && (pod.wipe || pod.grace_period > 0)) {
+    fault.Problem("restart", "restart.rollback goes with neither wipe nor gracePeriod");
   }
   fault.Flag("rolling", pod.rolling);
   if (pod.rolling && !pod.restart_after.has_value()) {
@@ -132,7 +137,7 @@ void Describe(MapIo& body, MapIo& fault, PodChaos& pod) {
 void Describe(MapIo& body, MapIo&, ProcessChaos& process) {
   using Action = ProcessChaos::Action;
   body.Require("action");
-  body.Choice("action", process.action, {"pause", "slow", "no-descriptors"});
+  body.Choice("action", process.action, {"pause", "slow", "no-descriptors", "clone"});
   Describe(body, process.targets);
   if (process.action == Action::kPause && body.reads()) body.Require("duration");
   if (process.action == Action::kSlow) {

@@ -24,7 +24,8 @@ absl::StatusOr<Link> ParseLink(absl::string_view text) {
 }
 
 void DescribeAction(MapIo& body, NetworkChaos& network) {
-  std::vector<std::string> names = {"partition", "netem", "reset", "clog", "half-open"};
+  std::vector<std::string> names = {"partition", "netem",     "reset",
+                                    "clog",      "half-open", "black-hole"};
   const size_t own = names.size();
   names.insert(names.end(), std::begin(kParts), std::end(kParts));
   auto action = static_cast<size_t>(network.action);
@@ -93,8 +94,9 @@ void DescribeCuts(MapIo& body, MapIo& fault, NetworkChaos& network) {
     refuse(key, !cuts, "goes with the actions partition and clog");
   }
   fault.Choice("connections", network.one_connection, {"all", "one"});
-  refuse("connections", network.action == Action::kPartition || network.action == Action::kNetem,
-         "goes with the actions reset, clog and half-open");
+  const bool whole_links = network.action == Action::kPartition ||
+                           network.action == Action::kNetem || network.action == Action::kBlackHole;
+  refuse("connections", whole_links, "goes with the actions reset, clog and half-open");
 }
 
 }  // namespace

@@ -134,6 +134,7 @@ void Director::OnEvent(absl::string_view event, Duration now) {
 std::vector<Injection> Director::Advance(Duration now, const Inventory& inventory) {
   std::vector<Injection> out;
   if (healed_) return out;
+  stale_.ReleaseRejoined(inventory);
   // Ends come first: what begins at the same moment finds the room they leave.
   while (!ends_.empty() && ends_.begin()->first <= now) {
     const auto it = running_.find(ends_.begin()->second);
@@ -141,6 +142,7 @@ std::vector<Injection> Director::Advance(Duration now, const Inventory& inventor
     if (it == running_.end()) continue;
     out.push_back(End(now, it->second));
     Count(it->second, -1);
+    stale_.End(it->first);
     running_.erase(it);
   }
   while (next_occurrence_ < timeline_.occurrences.size() &&
@@ -221,6 +223,7 @@ void Director::Admit(Duration now, Injection injection, const Inventory& invento
   if (!injection.why.empty()) injection.kind = Injection::Kind::kSkipped;
   if (injection.kind != Injection::Kind::kSkipped) {
     injection.id = ++last_id_;
+    stale_.Begin(injection, Running(), inventory);
     UnderWay running{injection, HurtBy(injection, inventory)};
     if (injection.kind == Injection::Kind::kWipe) {
       wiped_.insert(injection.targets.begin(), injection.targets.end());
@@ -245,10 +248,7 @@ Injection Director::Resolve(const Fault& fault, const Inventory& inventory,
   } else if (const auto* pod = std::get_if<PodChaos>(&fault.body)) {
     ResolveKill(*pod, inventory, random, out);
   } else if (const auto* process = std::get_if<ProcessChaos>(&fault.body)) {
-    constexpr Injection::Kind kKinds[] = {Injection::Kind::kPause, Injection::Kind::kSlow,
-                                          Injection::Kind::kNoDescriptors};
-    out.kind = kKinds[static_cast<size_t>(process->action)];
-    out.targets = Choose(process->targets, inventory, random);
+    ResolveProcess(*process, inventory, random, out);
   } else if (const auto* time = std::get_if<TimeChaos>(&fault.body)) {
     out.kind = Injection::Kind::kClock;
     out.targets = Choose(time->targets, inventory, random);
@@ -271,6 +271,24 @@ Injection Director::Resolve(const Fault& fault, const Inventory& inventory,
   return out;
 }
 
+void Director::ResolveProcess(const ProcessChaos& process, const Inventory& inventory,
+                              env::Random& random, Injection& out) const {
+  using Kind = Injection::Kind;
+  constexpr Kind kKinds[] = {Kind::kPause, Kind::kSlow, Kind::kNoDescriptors, Kind::kClone};
+  out.kind = kKinds[static_cast<size_t>(process.action)];
+  Inventory eligible = inventory;
+  if (out.kind == Kind::kClone) {
+    std::set<std::string> copied;
+    for (const Injection* fault : Running()) {
+      if (fault->kind == Kind::kClone) copied.insert(fault->targets.begin(), fault->targets.end());
+    }
+    std::erase_if(eligible, [&](const Node& node) {
+      return !RunsKonsul(node.labels) || !node.running || copied.contains(node.name);
+    });
+  }
+  out.targets = Choose(process.targets, eligible, random);
+}
+
 void Director::ResolveIo(const IoChaos& io, const Inventory& inventory, env::Random& random,
                          Injection& out) const {
   using Kind = Injection::Kind;
@@ -290,9 +308,9 @@ void Director::ResolveIo(const IoChaos& io, const Inventory& inventory, env::Ran
 
 void Director::ResolveNetwork(const NetworkChaos& network, const Inventory& inventory,
                               env::Random& random, Injection& out) const {
-  constexpr Injection::Kind kKinds[] = {Injection::Kind::kCut, Injection::Kind::kNetem,
-                                        Injection::Kind::kReset, Injection::Kind::kClog,
-                                        Injection::Kind::kHalfOpen};
+  constexpr Injection::Kind kKinds[] = {Injection::Kind::kCut,      Injection::Kind::kNetem,
+                                        Injection::Kind::kReset,    Injection::Kind::kClog,
+                                        Injection::Kind::kHalfOpen, Injection::Kind::kBlackHole};
   out.kind = kKinds[static_cast<size_t>(network.action)];
   const Labels& protect = experiment_.blast_radius.protect;
   const std::vector<size_t> targets = Select(network.targets, inventory, random, protect);
@@ -331,7 +349,9 @@ void Director::ResolveNetwork(const NetworkChaos& network, const Inventory& inve
 
 void Director::ResolveKill(const PodChaos& pod, const Inventory& inventory, env::Random& random,
                            Injection& out) const {
+  const bool rolls_back = pod.rollback > Duration::zero();
   out.kind = pod.wipe            ? Injection::Kind::kWipe
+             : rolls_back        ? Injection::Kind::kRollback
              : pod.lose_unsynced ? Injection::Kind::kPowerLoss
                                  : Injection::Kind::kKill;
   const bool anywhere = experiment_.blast_radius.damage_anywhere;
@@ -339,6 +359,7 @@ void Director::ResolveKill(const PodChaos& pod, const Inventory& inventory, env:
   for (const Node& node : inventory) {
     const bool safe = !IsServer(node) || (atlas_.contains(node.name) && !node.only_copy &&
                                           !wiped_.contains(node.name));
+    if (rolls_back && !RunsKonsul(node.labels)) continue;
     if (node.running && (!pod.wipe || safe || anywhere)) alive.push_back(node);
   }
   out.targets = Choose(pod.targets, alive, random);
@@ -351,6 +372,7 @@ std::string Director::Exceeds(const Injection& injection, const Inventory& inven
     return "too many faults at once";
   }
   if (TouchesProtected(radius.protect, injection, inventory)) return "would hit a protected node";
+  if (std::string why = stale_.Forbids(injection, Running(), inventory); !why.empty()) return why;
   if (!radius.minority_only) return "";
   const Exposures exposures = ExposuresWith(injection, inventory);
   const bool kept = !exposures.empty() && std::ranges::all_of(exposures, [](const auto& each) {

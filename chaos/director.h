@@ -27,6 +27,7 @@
 #include "chaos/experiment.h"
 #include "chaos/injection.h"
 #include "chaos/inventory.h"
+#include "chaos/stale_servers.h"
 #include "chaos/timeline.h"
 #include "core/env/random.h"
 
@@ -100,6 +101,8 @@ class Director {
                       Injection& out) const;
   void ResolveKill(const PodChaos& pod, const Inventory& inventory, env::Random& random,
                    Injection& out) const;
+  void ResolveProcess(const ProcessChaos& process, const Inventory& inventory, env::Random& random,
+                      Injection& out) const;
   void ResolveIo(const IoChaos& io, const Inventory& inventory, env::Random& random,
                  Injection& out) const;
   // Why the injection must not happen now; empty when it may.
@@ -119,6 +122,7 @@ class Director {
   std::multimap<Duration, Injection> steps_;   // of faults that have begun, by time
   std::vector<Rolling> rolling_;
   std::set<std::string> wiped_;
+  StaleServers stale_;
   std::multimap<Duration, uint64_t> ends_;  // by time: ids
   std::map<uint64_t, UnderWay> running_;
   std::map<std::string, int> hurt_;  // by how many running faults

@@ -60,7 +60,8 @@ struct NetworkChaos {
   //              what it had sent still arrives.
   //   kClog      bytes are held back and all come at the end; no side is told, none gives up.
   //   kHalfOpen  the sending side of each link forgets its connections; the other is not told.
-  enum class Action { kPartition, kNetem, kReset, kClog, kHalfOpen };
+  //   kBlackHole packets of more than `mtu` bytes are dropped, and the sender is not told.
+  enum class Action { kPartition, kNetem, kReset, kClog, kHalfOpen, kBlackHole };
   Action action = Action::kPartition;
   TargetSet targets;
   Direction direction = Direction::kTo;
@@ -87,7 +88,7 @@ struct NetworkChaos {
   uint32_t corrupt_ppm = 0;
   uint32_t reorder_ppm = 0;
   uint32_t truncate_ppm = 0;
-  uint32_t mtu = 1400;  // what a truncated one is cut to
+  uint32_t mtu = 1400;  // what a truncated one is cut to; the most that kBlackHole passes
 };
 
 struct PodChaos {
@@ -100,6 +101,9 @@ struct PodChaos {
   // The disk is empty afterwards, and the server that comes back another one. Meets only servers of
   // the fault atlas (director.h), each once.
   bool wipe = false;
+  // The disk is put back to an image from this long before the kill (stale_servers.h). 0: it is
+  // not.
+  Duration rollback{};
   // A server comes back with its data at another address.
   bool move = false;
   // Which version of the program comes back; absent: the one that ran.
@@ -114,6 +118,7 @@ struct ProcessChaos {
     kPause,          // the process stands still while its clock goes on, as with SIGSTOP
     kSlow,           // whatever wakes it does so later by `delay`
     kNoDescriptors,  // accepting a connection fails in so many cases
+    kClone,          // a copy of the machine runs at another address (stale_servers.h)
   };
   Action action = Action::kPause;
   TargetSet targets;

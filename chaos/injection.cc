@@ -21,12 +21,16 @@ const char* KindName(Injection::Kind kind) {
       return "clog";
     case Injection::Kind::kHalfOpen:
       return "half-open";
+    case Injection::Kind::kBlackHole:
+      return "black-hole";
     case Injection::Kind::kKill:
       return "kill";
     case Injection::Kind::kPowerLoss:
       return "power-loss";
     case Injection::Kind::kWipe:
       return "wipe";
+    case Injection::Kind::kRollback:
+      return "rollback";
     case Injection::Kind::kRestart:
       return "restart";
     case Injection::Kind::kPause:
@@ -35,6 +39,8 @@ const char* KindName(Injection::Kind kind) {
       return "slow";
     case Injection::Kind::kNoDescriptors:
       return "no-descriptors";
+    case Injection::Kind::kClone:
+      return "clone";
     case Injection::Kind::kClock:
       return "clock";
     case Injection::Kind::kIoFault:
@@ -62,7 +68,7 @@ const char* KindName(Injection::Kind kind) {
 bool ConcernsLinks(Injection::Kind kind) {
   using Kind = Injection::Kind;
   return kind == Kind::kCut || kind == Kind::kNetem || kind == Kind::kReset ||
-         kind == Kind::kClog || kind == Kind::kHalfOpen;
+         kind == Kind::kClog || kind == Kind::kHalfOpen || kind == Kind::kBlackHole;
 }
 
 std::string Describe(const Injection& injection) {

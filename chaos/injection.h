@@ -16,19 +16,22 @@ namespace konsul::chaos {
 
 struct Injection {
   enum class Kind {
-    kSkipped,   // would have exceeded the blast radius, or matched nobody
-    kCut,       // links: nothing passes
-    kNetem,     // links: slower and lossy
-    kReset,     // links: connections end
-    kClog,      // links: what is on its way waits
-    kHalfOpen,  // links: the sender's side forgets its connections
-    kKill,      // targets: the process dies
+    kSkipped,    // would have exceeded the blast radius, or matched nobody
+    kCut,        // links: nothing passes
+    kNetem,      // links: slower and lossy
+    kReset,      // links: connections end
+    kClog,       // links: what is on its way waits
+    kHalfOpen,   // links: the sender's side forgets its connections
+    kBlackHole,  // links: large packets are dropped
+    kKill,       // targets: the process dies
     kPowerLoss,
-    kWipe,  // targets: the process dies and the disk is empty
+    kWipe,      // targets: the process dies and the disk is empty
+    kRollback,  // targets: the process dies and the disk is what it was earlier
     kRestart,
     kPause,
     kSlow,
     kNoDescriptors,
+    kClone,  // targets: a copy of each runs at another address
     kClock,
     kIoFault,
     kIoLatency,

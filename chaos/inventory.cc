@@ -81,4 +81,10 @@ std::vector<size_t> Select(const TargetSet& set, const Inventory& inventory, env
   return matching;
 }
 
+bool RunsKonsul(const Labels& labels) {
+  const auto component = labels.find("component");
+  return component != labels.end() &&
+         (component->second == "server" || component->second == "agent");
+}
+
 }  // namespace konsul::chaos

@@ -20,6 +20,8 @@ struct Node {
   bool serving = true;  // a server that answers clients; clients always
   // What its disk holds may be the only copy: nothing may damage it now.
   bool only_copy = false;
+  // A server that may lack entries that were acknowledged in its name (stale_servers.h).
+  bool rejoining = false;
 };
 
 // All nodes in a fixed order, as they are now.
@@ -33,6 +35,9 @@ std::vector<size_t> Select(const TargetSet& set, const Inventory& inventory, env
 
 // Whether `labels` has all of `protect`. An empty `protect` covers no node.
 bool Protects(const Labels& protect, const Labels& labels);
+
+// Whether these are the labels of a server or a client agent.
+bool RunsKonsul(const Labels& labels);
 
 }  // namespace konsul::chaos
 

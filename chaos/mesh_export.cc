@@ -29,11 +29,13 @@ struct Lacking {
     If(network.action == NetworkChaos::Action::kReset, "the action reset");
     If(network.action == NetworkChaos::Action::kClog, "the action clog");
     If(network.action == NetworkChaos::Action::kHalfOpen, "the action half-open");
+    If(network.action == NetworkChaos::Action::kBlackHole, "the action black-hole");
     If(network.truncate_ppm > 0, "truncate");
   }
   void operator()(const PodChaos& pod) const {
     If(pod.lose_unsynced, "restart.loseUnsynced");
     If(pod.wipe, "restart.wipe");
+    If(pod.rollback > Duration::zero(), "restart.rollback");
     If(pod.move, "restart.move");
     If(pod.version.has_value(), "restart.version");
     If(pod.rolling, "rolling");

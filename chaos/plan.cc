@@ -63,22 +63,25 @@ constexpr char kRealOnly[] = " on real clusters only (spec.mode: real)";
 
 const char* Model(const FaultBody& body) {
   if (const auto* network = std::get_if<NetworkChaos>(&body)) {
-    constexpr const char* kModels[] = {
-        "cuts simulated links", "delays, drops or throttles traffic on simulated links",
-        "resets simulated connections", "holds traffic on simulated links",
-        "drops one end of simulated connections"};
+    constexpr const char* kModels[] = {"cuts simulated links",
+                                       "delays, drops or throttles traffic on simulated links",
+                                       "resets simulated connections",
+                                       "holds traffic on simulated links",
+                                       "drops one end of simulated connections",
+                                       "drops large packets on simulated links"};
     return kModels[static_cast<size_t>(network->action)];
   }
   if (const auto* pod = std::get_if<PodChaos>(&body)) {
     if (pod->grace_period > 0) return "asks the simulated process to shut down, then stops it";
     if (pod->wipe) return "stops the simulated process and empties its disk";
+    if (pod->rollback > 0s) return "stops the simulated process and restores an earlier disk image";
     return pod->lose_unsynced ? "stops the simulated process and drops unsynced writes"
                               : "stops the simulated process";
   }
   if (const auto* process = std::get_if<ProcessChaos>(&body)) {
-    constexpr const char* kModels[] = {"suspends the simulated process",
-                                       "delays wake-ups of the simulated process",
-                                       "fails accepts of the simulated process"};
+    constexpr const char* kModels[] = {
+        "suspends the simulated process", "delays wake-ups of the simulated process",
+        "fails accepts of the simulated process", "runs a copy of the simulated machine"};
     return kModels[static_cast<size_t>(process->action)];
   }
   if (const auto* io = std::get_if<IoChaos>(&body)) {

@@ -63,6 +63,10 @@ std::vector<std::pair<std::string, Unit>> NumbersOf(const Fault& fault) {
   if (network != nullptr && network->flap == Duration::zero()) {
     std::erase_if(numbers, [](const auto& number) { return number.first == "flap"; });
   }
+  const auto* pod = std::get_if<PodChaos>(&fault.body);
+  if (pod != nullptr && pod->rollback == Duration::zero()) {
+    std::erase_if(numbers, [](const auto& number) { return number.first == "rollback"; });
+  }
   return numbers;
 }
 

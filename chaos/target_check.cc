@@ -13,6 +13,14 @@
 namespace konsul::chaos {
 namespace {
 
+// The word of a fault that only servers and client agents can have; null for other faults.
+const char* NeedsKonsul(const FaultBody& body) {
+  const auto* process = std::get_if<ProcessChaos>(&body);
+  if (process != nullptr && process->action == ProcessChaos::Action::kClone) return "clone";
+  const auto* pod = std::get_if<PodChaos>(&body);
+  return pod != nullptr && pod->rollback > Duration::zero() ? "restart.rollback" : nullptr;
+}
+
 bool CanHave(const Labels& node, const std::string& key, const std::string& text) {
   if (key == "raft") {
     return node.at("component") == "server" && (text == "leader" || text == "follower");
@@ -50,14 +58,17 @@ void CheckFault(MapIo& map, const Fault& fault, const Experiment& experiment) {
     };
     const std::string labels = absl::StrJoin(set.labels, ", ", absl::PairFormatter(": "));
     if (!check(matches, absl::StrCat("no node of the topology can match {", labels, "}"))) return;
+    const auto selects = [&](const Labels& node) {
+      const bool named = set.nodes.empty() || std::ranges::count(set.nodes, node.at("node")) > 0;
+      return named && matches(node);
+    };
+    if (const char* word = NeedsKonsul(fault.body); word != nullptr && map.sound()) {
+      check([&](const Labels& node) { return selects(node) && RunsKonsul(node); },
+            absl::StrCat(word, " needs a selector that matches a server or an agent"));
+    }
     if (protect.empty() || !map.sound()) return;
-    check(
-        [&](const Labels& node) {
-          const bool named =
-              set.nodes.empty() || std::ranges::count(set.nodes, node.at("node")) > 0;
-          return named && matches(node) && !Protects(protect, node);
-        },
-        "safety.blastRadius.protect covers every node that it selects");
+    check([&](const Labels& node) { return selects(node) && !Protects(protect, node); },
+          "safety.blastRadius.protect covers every node that it selects");
   };
   std::visit([&](const auto& body) { check_set(body.targets); }, fault.body);
   const auto* network = std::get_if<NetworkChaos>(&fault.body);

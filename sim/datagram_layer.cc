@@ -101,6 +101,10 @@ void DatagramLayer::Send(HostId from, const env::Endpoint& source, const env::En
     ++topology_.link(from, datagram.to).sends;
     return Dropped(datagram, "cut");
   }
+  if (data.size() > link.packet_max) {
+    ++link.sends;
+    return Dropped(datagram, "too large");
+  }
   if (Strikes(link.random, link.faults.loss_ppm)) return Dropped(datagram, "lost");
   if (!data.empty() && Strikes(link.random, link.faults.corrupt_ppm)) {
     const uint64_t bit = link.random.Below(data.size() * 8);

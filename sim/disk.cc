@@ -107,6 +107,17 @@ void SimDisk::Restore(absl::string_view path, absl::string_view content) {
   KONSUL_CHECK(named.ok(), named.ToString());
 }
 
+void SimDisk::Restore(const DiskImage& image) {
+  Record(engine_, host_, "restore image", image->used());
+  store_->CopyFrom(*image);
+}
+
+DiskImage SimDisk::TakeImage() const {
+  auto image = std::make_shared<DiskStore>();
+  image->CopyFrom(*store_);
+  return image;
+}
+
 std::vector<std::string> SimDisk::Paths() const { return store_->Paths(); }
 
 std::string SimDisk::Content(absl::string_view path) const {

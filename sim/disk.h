@@ -85,6 +85,9 @@ class DiskStore;  // internal: files and names (sim/disk_store.h)
 class DiskQueue;  // internal: operations under way (sim/disk_queue.h)
 struct Life;      // internal: one process (sim/life.h)
 
+// All files of a disk at one instant, as its process would have read them.
+using DiskImage = std::shared_ptr<const DiskStore>;
+
 class SimDisk {
  public:
   SimDisk(Engine& engine, HostId host, const DiskOptions& options);
@@ -112,6 +115,8 @@ class SimDisk {
   void Wipe();
   // Puts a file in its place, durably: from a backup. The host must not be running.
   void Restore(absl::string_view path, absl::string_view content);
+  // Replaces everything, durably. The host must not be running.
+  void Restore(const DiskImage& image);
 
   // For checkers and tests, without the passing of time: files in the order of their paths.
   std::vector<std::string> Paths() const;
@@ -120,6 +125,7 @@ class SimDisk {
   // Bytes of `path` that a power loss now may take.
   bool HasUnsynced(absl::string_view path) const;
   uint64_t used() const;
+  DiskImage TakeImage() const;
 
   const DiskCounters& counters() const;
   DiskOptions& options();

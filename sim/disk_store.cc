@@ -35,7 +35,18 @@ void VisitFiles(const DiskNode& node, const std::string& prefix,
   }
 }
 
+std::shared_ptr<DiskNode> CopyOf(const DiskNode& node) {
+  auto copy = std::make_shared<DiskNode>();
+  copy->directory = node.directory;
+  copy->image = node.image.Copy();
+  for (const auto& [name, child] : node.names) copy->names[name] = CopyOf(*child);
+  copy->durable_names = copy->names;
+  return copy;
+}
+
 }  // namespace
+
+void DiskStore::CopyFrom(const DiskStore& other) { root_ = CopyOf(*other.root_); }
 
 void DiskStore::Clear() {
   root_ = std::make_shared<DiskNode>();

@@ -54,6 +54,8 @@ class DiskStore {
 
   void PowerLoss(env::Random& random);
   void Clear();
+  // Takes the present names and content of `other` in place of its own, all of them durable.
+  void CopyFrom(const DiskStore& other);
 
   // Null when missing.
   std::shared_ptr<DiskNode> Find(absl::string_view path) const;

@@ -514,5 +514,24 @@ TEST(Glob, Matches) {
   EXPECT_FALSE(GlobMatches("", "x"));
 }
 
+TEST(DiskImageTest, IsDurableAndIndependentOfBothDisks) {
+  World world(1);
+  SimDisk& original = world.AddHost("10.0.0.1").disk();
+  Host& copy = world.AddHost("10.0.0.2");
+  env::Random random(1);
+  FileImage& file = original.store().Open("file", env::OpenMode::kCreate).value()->image;
+  file.Write(0, "before", random);
+  const DiskImage image = original.TakeImage();
+  file.Write(0, "AFTER", random);
+  original.Restore("later", "x");
+  copy.disk().Restore(image);
+  copy.PowerLoss();
+  EXPECT_EQ(copy.disk().Content("file"), "before");
+  copy.disk().store().Find("file")->image.Truncate(2);
+  original.Restore(image);
+  EXPECT_EQ(original.Paths(), std::vector<std::string>{"file"});
+  EXPECT_EQ(original.Content("file"), "before");
+}
+
 }  // namespace
 }  // namespace konsul::sim

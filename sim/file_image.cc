@@ -20,6 +20,13 @@ std::string FileImage::Content() const {
   return content;
 }
 
+FileImage FileImage::Copy() const {
+  FileImage copy;
+  copy.bytes_ = bytes_;
+  copy.layers_.back().size_before = size();
+  return copy;
+}
+
 void FileImage::SaveRun(uint64_t first, uint64_t end) {
   OldSectors old{first, end - first, ""};
   if (!bytes_.IsHole(first * kSector, (end - first) * kSector)) {

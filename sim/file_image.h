@@ -38,6 +38,8 @@ class FileImage {
     return bytes_.Read(offset, buffer);
   }
   std::string Content() const;
+  // Another file with the present content, all of it durable.
+  FileImage Copy() const;
 
   // `random` decides whether the kernel happens to write back a sector that is rewritten, so that
   // the version between can be what a power loss leaves.

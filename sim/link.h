@@ -35,8 +35,9 @@ struct Link {
 
   LatencyModel latency;
   DatagramFaults faults;
-  uint64_t bytes_per_second = 0;  // 0: no limit
-  uint64_t sends = 0;             // delivered or not
+  uint64_t bytes_per_second = 0;     // 0: no limit
+  uint32_t packet_max = UINT32_MAX;  // bytes of a datagram or segment; larger ones do not pass
+  uint64_t sends = 0;                // delivered or not
   bool cut = false;
   Time cut_since;
   Time clogged_until;  // nothing arrives before

@@ -111,6 +111,19 @@ void Network::SetDatagramFaults(HostId from, HostId to, const DatagramFaults& fa
   Record(engine_, from, to, "datagram loss", faults.loss_ppm + (others << 24));
 }
 
+void Network::SetPacketMax(HostId from, HostId to, uint32_t bytes) {
+  Link& link = fabric_->topology.link(from, to);
+  if (link.packet_max == bytes) return;
+  link.packet_max = bytes;
+  Record(engine_, from, to, "largest packet", bytes);
+  fabric_->streams.ReleaseHeld();
+}
+
+void Network::ShareLinks(HostId host, HostId other) {
+  fabric_->topology.ShareLinks(host, other);
+  Record(engine_, host, other, "share links", 0);
+}
+
 void Network::SetRate(HostId from, HostId to, uint64_t bytes_per_second) {
   Link& link = fabric_->topology.link(from, to);
   link.bytes_per_second = bytes_per_second;

@@ -24,11 +24,13 @@
 //   - Clog: nothing on the link, or of one connection's direction, arrives before a given time;
 //   then
 //     everything does. Neither side gives up meanwhile.
+//   - A black hole holds a direction of a stream from its first segment above a size, as a cut
+//     does. Smaller segments of other streams pass.
 //   - A rate limit makes bytes leave one after the other; what cannot leave fills the window, so
 //     the writer feels it.
 //   - Accept fails on hosts that have no descriptors left, in a share of the calls.
 // Datagrams: lost in a cut, and as DatagramFaults says lost, duplicated, reordered, corrupted,
-// truncated; a full receive buffer drops.
+// truncated; a full receive buffer drops, and so does a black hole.
 // What is not modelled: congestion control, TIME_WAIT, a shared bottleneck (each link has its own
 // rate limit, none by default), and corruption of stream bytes, which TLS and CRCs guard in
 // reality.
@@ -114,6 +116,10 @@ class Network {
   void GiveUpConnections(HostId from, HostId to);
   void SetLatency(HostId from, HostId to, const LatencyModel& model);
   void SetDatagramFaults(HostId from, HostId to, const DatagramFaults& faults);
+  // Larger segments and datagrams meet a black hole. UINT32_MAX: there is none.
+  void SetPacketMax(HostId from, HostId to, uint32_t bytes);
+  // From now on `host` reaches third hosts over the links of `other`, with all their faults.
+  void ShareLinks(HostId host, HostId other);
   // 0: no limit.
   void SetRate(HostId from, HostId to, uint64_t bytes_per_second);
 

@@ -572,6 +572,39 @@ TEST_F(DatagramTest, LossDuplicationReorderingCorruptionTruncation) {
   for (const std::string& text : Send(10, 500)) EXPECT_EQ(text.size(), 500u);
 }
 
+TEST_F(DatagramTest, ABlackHoleDropsOnlyLargerOnes) {
+  net_.SetPacketMax(c_, s_, 500);
+  EXPECT_EQ(Send(10, 500).size(), 10u);
+  EXPECT_TRUE(Send(10, 501).empty());
+}
+
+TEST_F(DatagramTest, ACopySharesTheFaultsOfItsOriginalsLinks) {
+  const HostId original = world_.AddHost("10.0.0.3").id();
+  net_.ShareLinks(c_, original);
+  net_.Cut(original, s_);
+  EXPECT_TRUE(Send(10).empty());
+  net_.Heal(original, s_);
+  EXPECT_EQ(Send(10).size(), 10u);
+}
+
+TEST_F(NetworkTest, ABlackHoleStallsAStreamFromItsFirstLargeSegment) {
+  net_.options().short_segment_ppm = 0;
+  net_.SetPacketMax(c_, s_, 5);
+  Talk([](env::Env& env, env::Stream& stream) {
+    for (const char* text : {"small", "larger", "!"}) {
+      EXPECT_TRUE(stream.Write(text, Instant::Never()).ok());
+    }
+    EXPECT_TRUE(env.Sleep(10s).ok());
+  });
+  world_.RunFor(2s);
+  net_.HealAll();
+  world_.RunFor(2s);
+  EXPECT_EQ(received_, "small");
+  net_.SetPacketMax(c_, s_, UINT32_MAX);
+  world_.RunFor(1s);
+  EXPECT_EQ(received_, "smalllarger!");
+}
+
 TEST_F(DatagramTest, ACutDropsThemForGood) {
   net_.Cut(c_, s_);
   EXPECT_TRUE(Send(10).empty());

@@ -2,15 +2,25 @@
 
 #include <algorithm>
 #include <cstring>
+#include <utility>
 
 namespace konsul::sim {
+
+char* SparseBytes::Own(size_t chunk) {
+  std::shared_ptr<char[]>& bytes = chunks_[chunk];
+  if (bytes.use_count() == 1) return bytes.get();
+  std::shared_ptr<char[]> own = std::make_unique<char[]>(kChunk);
+  if (bytes != nullptr) std::memcpy(own.get(), bytes.get(), kChunk);
+  bytes = std::move(own);
+  return bytes.get();
+}
 
 void SparseBytes::Resize(uint64_t size) {
   if (size < size_) {
     // Bytes beyond the end stay zero, so that growing again shows zeros.
     const uint64_t within = size % kChunk;
     if (within != 0 && chunks_[size / kChunk] != nullptr) {
-      std::memset(chunks_[size / kChunk].get() + within, 0, kChunk - within);
+      std::memset(Own(size / kChunk) + within, 0, kChunk - within);
     }
   }
   size_ = size;
@@ -20,11 +30,9 @@ void SparseBytes::Resize(uint64_t size) {
 void SparseBytes::Write(uint64_t offset, absl::string_view data) {
   if (offset + data.size() > size_) Resize(offset + data.size());
   while (!data.empty()) {
-    std::unique_ptr<char[]>& chunk = chunks_[offset / kChunk];
-    if (chunk == nullptr) chunk = std::make_unique<char[]>(kChunk);
     const size_t within = offset % kChunk;
     const size_t n = std::min(data.size(), kChunk - within);
-    std::memcpy(chunk.get() + within, data.data(), n);
+    std::memcpy(Own(offset / kChunk) + within, data.data(), n);
     data.remove_prefix(n);
     offset += n;
   }

@@ -1,5 +1,6 @@
 // A long string of bytes most of which may never have been written: those read as zeros and take no
-// memory, so that preallocated log segments cost a run nothing.
+// memory, so that preallocated log segments cost a run nothing. Copies share their chunks until one
+// of them is written.
 #ifndef KONSUL_SIM_SPARSE_BYTES_H_
 #define KONSUL_SIM_SPARSE_BYTES_H_
 
@@ -28,8 +29,11 @@ class SparseBytes {
   bool IsHole(uint64_t offset, uint64_t length) const;
 
  private:
+  // The chunk, which no copy shares any more.
+  char* Own(size_t chunk);
+
   uint64_t size_ = 0;
-  std::vector<std::unique_ptr<char[]>> chunks_;  // null: zeros
+  std::vector<std::shared_ptr<char[]>> chunks_;  // null: zeros
 };
 
 }  // namespace konsul::sim

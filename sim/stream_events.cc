@@ -170,6 +170,7 @@ void StreamLayer::Deliver(Connection& c, ConnectionId id, int from) {
   const Time clogged_until = std::max(LinkFrom(c, from).clogged_until, pipe.clogged_until);
   if (clogged_until > now) return Arm(c, id, from, clogged_until);
   while (!pipe.flight.empty() && pipe.flight.front().arrival <= now) {
+    if (NextIsTooLarge(c, from)) return Hold(c, id, from);
     const Segment segment = pipe.flight.front();
     pipe.flight.pop_front();
     DeliverOne(c, id, from, segment);

@@ -85,7 +85,7 @@ void StreamLayer::ReleaseHeld() {
     if (!c.used) continue;
     for (int from = 0; from < 2; ++from) {
       Pipe& pipe = c.pipe[from];
-      if (!pipe.held || BlockedFrom(c, from)) continue;
+      if (!pipe.held || BlockedFrom(c, from) || NextIsTooLarge(c, from)) continue;
       pipe.held = false;
       Link& link = LinkFrom(c, from);
       const Duration latency = link.latency.Draw(link.random);

@@ -127,6 +127,11 @@ class StreamLayer : private EventTarget {
   bool BlockedFrom(const Connection& c, int side) const {
     return topology_.Blocked(c.side[side].host, c.side[1 - side].host);
   }
+  // The next segment from this side meets a black hole.
+  bool NextIsTooLarge(const Connection& c, int side) {
+    const std::deque<Segment>& flight = c.pipe[side].flight;
+    return !flight.empty() && flight.front().bytes > LinkFrom(c, side).packet_max;
+  }
   void Record(const Connection& c, int side, EventKind kind, uint64_t payload, const char* what);
 
   Engine& engine_;

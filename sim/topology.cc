@@ -33,9 +33,15 @@ size_t Topology::Slot(HostId id) const {
   return id.value - 1;
 }
 
+size_t Topology::End(HostId id, HostId peer) const {
+  const size_t own = Slot(id);
+  const size_t shared = machines_[own].links_of;
+  return shared == own || shared == machines_[Slot(peer)].links_of ? own : shared;
+}
+
 void Topology::AddMachine(HostId id, const std::string& ip) {
   KONSUL_CHECK(id.value == machines_.size() + 1, id.value);
-  machines_.push_back(Machine{ip, true, kFirstEphemeral});
+  machines_.push_back(Machine{ip, machines_.size(), true, kFirstEphemeral});
   const auto make = [&](size_t from, size_t to) {
     Link link(engine_.Fork(absl::StrCat("link ", machines_[from].ip, " > ", machines_[to].ip)));
     link.latency = from == to ? options_.loopback : options_.latency;

@@ -26,8 +26,10 @@ class Topology {
   void AddMachine(HostId id, const std::string& ip);
   size_t size() const { return machines_.size(); }
 
-  Link& link(HostId from, HostId to) { return links_[Slot(from)][Slot(to)]; }
-  const Link& link(HostId from, HostId to) const { return links_[Slot(from)][Slot(to)]; }
+  Link& link(HostId from, HostId to) { return links_[End(from, to)][End(to, from)]; }
+  const Link& link(HostId from, HostId to) const { return links_[End(from, to)][End(to, from)]; }
+  // See network.h.
+  void ShareLinks(HostId id, HostId other) { machines_[Slot(id)].links_of = Slot(other); }
   const std::string& ip(HostId id) const { return machines_[Slot(id)].ip; }
   bool powered(HostId id) const { return machines_[Slot(id)].powered; }
   void SetPowered(HostId id, bool powered) { machines_[Slot(id)].powered = powered; }
@@ -50,12 +52,15 @@ class Topology {
  private:
   struct Machine {
     std::string ip;
+    size_t links_of;  // the slot of the machine whose links it uses
     bool powered = true;
     uint16_t next_port;
     uint32_t accept_failure_ppm = 0;
   };
 
   size_t Slot(HostId id) const;
+  // The slot at the side of `id` of its link with `peer`.
+  size_t End(HostId id, HostId peer) const;
 
   Engine& engine_;
   const NetworkOptions& options_;

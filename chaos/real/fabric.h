@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "chaos/execution.h"
+#include "chaos/experiment.h"
 #include "chaos/real/sandbox.h"
 #include "core/base/time.h"
 #include "core/env/random.h"
@@ -31,6 +31,8 @@ struct LinkShape {
   uint32_t corrupt_ppm = 0;
   uint32_t reorder_ppm = 0;
   uint64_t rate = 0;  // bytes per second; 0: no limit
+  // Larger packets are dropped. Only the user-space switch can do this.
+  uint32_t packet_max = UINT32_MAX;
   friend bool operator==(const LinkShape&, const LinkShape&) = default;
 };
 
@@ -53,6 +55,9 @@ class Fabric {
   // "userspace" or "netem".
   virtual const char* name() const = 0;
 };
+
+// The backend that the experiment names; for kAuto, the user-space switch if a fault needs it.
+RealSettings::Backend BackendOf(const Experiment& experiment);
 
 // Built in the calling thread's network namespace, which must be private. `random` decides which
 // packets the user-space switch hits. kAuto is netem if all of it works here, and otherwise the

@@ -38,6 +38,9 @@ LinkShape Links::ShapeOf(const Fabric::Link& link) const {
     if (std::ranges::find(fault.links, link) == fault.links.end()) continue;
     const NetworkChaos& how = fault.how;
     shape.cut |= how.action == NetworkChaos::Action::kPartition;
+    if (how.action == NetworkChaos::Action::kBlackHole) {
+      shape.packet_max = std::min(shape.packet_max, how.mtu);
+    }
     if (how.latency + how.jitter > 0s) {
       shape.latency = base.latency + how.latency;
       shape.jitter = base.jitter + how.jitter;
@@ -51,13 +54,29 @@ LinkShape Links::ShapeOf(const Fabric::Link& link) const {
   return shape;
 }
 
+std::vector<std::string> Links::WithCopy(const std::string& address) const {
+  const auto copy = copies_.find(address);
+  if (copy == copies_.end()) return {address};
+  return {address, copy->second};
+}
+
+absl::Status Links::Share(const std::string& copy, const std::string& original) {
+  copies_[original] = copy;
+  return Connect(addresses_);
+}
+
 absl::Status Links::Update(const std::vector<Fabric::Link>& links) {
   std::map<Fabric::Link, LinkShape> shapes;
-  for (const Fabric::Link& link : links) shapes[link] = ShapeOf(link);
+  for (const Fabric::Link& link : links) {
+    for (const std::string& from : WithCopy(link.first)) {
+      for (const std::string& to : WithCopy(link.second)) shapes[{from, to}] = ShapeOf(link);
+    }
+  }
   return fabric_.Shape(shapes);
 }
 
 absl::Status Links::Connect(const std::vector<std::string>& addresses) {
+  addresses_ = addresses;
   std::vector<Fabric::Link> links;
   for (const std::string& from : addresses) {
     for (const std::string& to : addresses) {

@@ -23,7 +23,9 @@ class Links {
 
   // Gives the links between these addresses the properties of the topology.
   absl::Status Connect(const std::vector<std::string>& addresses);
-  // For a cut or netem injection.
+  // From now on the machine `copy` has the same links as `original`, with all their faults.
+  absl::Status Share(const std::string& copy, const std::string& original);
+  // For a cut, netem or black-hole injection.
   absl::Status Begin(const Injection& injection, std::vector<Fabric::Link> links);
   // Adds the packets that it affected.
   absl::Status End(uint64_t id, Effect& effect);
@@ -35,6 +37,8 @@ class Links {
     uint64_t affected_before = 0;
   };
 
+  // The address, and that of its copy if there is one.
+  std::vector<std::string> WithCopy(const std::string& address) const;
   LinkShape ShapeOf(const Fabric::Link& link) const;
   absl::Status Update(const std::vector<Fabric::Link>& links);
   absl::StatusOr<uint64_t> Affected(const Active& fault);
@@ -42,7 +46,9 @@ class Links {
   const Experiment& experiment_;
   Fabric& fabric_;
   const env::Random random_;
-  std::map<uint64_t, Active> active_;  // by injection ID
+  std::vector<std::string> addresses_;
+  std::map<std::string, std::string> copies_;  // addresses, by the original's
+  std::map<uint64_t, Active> active_;          // by injection ID
 };
 
 }  // namespace konsul::chaos::real

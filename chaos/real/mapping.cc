@@ -18,6 +18,19 @@ Mapping CannotAttached(const std::string& what) {
           .how = what + " is not possible on a running cluster; let the runner start one"};
 }
 
+Mapping MapBlackHole(const NetworkChaos& network, const RealSettings& real) {
+  constexpr uint32_t kLinkMtu = 1500;
+  if (!real.agents.empty()) return CannotAttached("black-hole");
+  if (real.backend == RealSettings::Backend::kNetem) {
+    return {.supported = false, .how = "netem has no black-hole; use real.backend: userspace"};
+  }
+  if (network.mtu >= kLinkMtu) {
+    return {.supported = false,
+            .how = absl::StrCat("no packet would be dropped; use an mtu below ", kLinkMtu)};
+  }
+  return Can("the user-space switch drops large packets");
+}
+
 Mapping Map(const NetworkChaos& network, bool attached) {
   using Action = NetworkChaos::Action;
   if (network.action == Action::kHalfOpen) return Cannot("half-open");
@@ -39,6 +52,9 @@ Mapping Map(const PodChaos& pod, bool attached) {
   if (pod.grace_period > 0) return Cannot("gracePeriod");
   if (pod.move) return Cannot("restart.move");
   if (pod.version.has_value()) return Cannot("restart.version");
+  if (pod.rollback > 0s)
+    return attached ? CannotAttached("restart.rollback")
+                    : Can("SIGKILL, then the data directory from before the faults");
   if (pod.wipe)
     return attached ? CannotAttached("restart.wipe") : Can("SIGKILL, then an empty data directory");
   return Can(
@@ -47,6 +63,9 @@ Mapping Map(const PodChaos& pod, bool attached) {
 }
 
 Mapping Map(const ProcessChaos& process, bool attached) {
+  if (process.action == ProcessChaos::Action::kClone)
+    return attached ? CannotAttached("clone")
+                    : Can("another process, on a copy of the data directory");
   if (process.action == ProcessChaos::Action::kPause && !attached)
     return Can("SIGSTOP and SIGCONT");
   return Can(process.action == ProcessChaos::Action::kNoDescriptors
@@ -85,6 +104,9 @@ Mapping MapFault(const Fault& fault, const Experiment& experiment, bool attached
                              : fault.duration.value_or(experiment.duration);
   if (attached && once && lasts > kOnceMax)
     return CannotAttached("stopping a node for more than " + FormatDuration(kOnceMax));
+  const auto* network = std::get_if<NetworkChaos>(&fault.body);
+  if (network != nullptr && network->action == NetworkChaos::Action::kBlackHole)
+    return MapBlackHole(*network, experiment.execution.real);
   return std::visit([&](const auto& body) { return Map(body, attached); }, fault.body);
 }
 

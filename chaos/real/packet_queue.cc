@@ -19,7 +19,9 @@ void PacketQueue::Push(Duration now, Link link, std::string frame) {
   const LinkShape& shape = state.shape;
   ++state.traffic.packets;
   const bool congested = shape.rate > 0 && state.busy_until - now > kBacklogMax;
-  if (shape.cut || congested || bytes_ + frame.size() > kBytesMax || Chance(shape.loss_ppm)) {
+  const bool too_large = frame.size() > kEthernetHeader + shape.packet_max;
+  if (shape.cut || too_large || congested || bytes_ + frame.size() > kBytesMax ||
+      Chance(shape.loss_ppm)) {
     ++state.traffic.dropped;
     return;
   }

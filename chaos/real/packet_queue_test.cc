@@ -35,6 +35,14 @@ TEST(PacketQueue, JitterDelaysWithoutReordering) {
   EXPECT_EQ(queue.next(), Duration::max());
 }
 
+TEST(PacketQueue, ABlackHoleDropsOnlyLargerPackets) {
+  PacketQueue queue = Shaped({.packet_max = 86});  // and 14 bytes of Ethernet
+  EXPECT_EQ(Send(queue, 3, 0s).size(), 3u);
+  queue.Shape(kLink, {.packet_max = 85});
+  EXPECT_TRUE(Send(queue, 2, 1s).empty());
+  EXPECT_EQ(queue.Count(kLink).dropped, 2u);
+}
+
 TEST(PacketQueue, ACutIsOneWayAndTakesPacketsInFlight) {
   PacketQueue queue = Shaped({.latency = 10ms});
   Send(queue, 3, 0s);

@@ -4,6 +4,7 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <csignal>
 #include <filesystem>
 #include <fstream>
@@ -15,6 +16,7 @@
 #include "chaos/real/launch.h"
 #include "chaos/real/links.h"
 #include "core/base/status.h"
+#include "sim/workloads/context.h"
 
 namespace konsul::chaos::real {
 namespace {
@@ -28,6 +30,14 @@ constexpr Duration kSupervisorDelay = 500ms;
 constexpr Duration kExcuseAfterFault = 5s;
 // A log is truncated when it grows beyond this.
 constexpr uintmax_t kLogBytesMax = 256 << 20;
+
+// For SIGSTOP to reach all threads of a process.
+constexpr useconds_t kStopMicros = 10'000;
+
+bool RollsBack(const Fault& fault) {
+  const auto* pod = std::get_if<PodChaos>(&fault.body);
+  return pod != nullptr && pod->rollback > 0s;
+}
 
 // Opens sockets in a machine's namespace. RealNetwork creates them before it suspends.
 class MachineNetwork final : public env::Network {
@@ -68,6 +78,7 @@ class StartedCluster final : public Target {
   }
 
   ~StartedCluster() override {
+    copies_.clear();
     hosts_.clear();
     umount2(root().c_str(), MNT_DETACH);
     rmdir(root().c_str());
@@ -107,7 +118,11 @@ class StartedCluster final : public Target {
 
   absl::Status StartPrograms() override {
     for (auto& [name, host] : hosts_) {
-      if (!host.member->runs_konsul()) KONSUL_RETURN_IF_ERROR(Launch(host));
+      if (!host.member->runs_konsul()) {
+        KONSUL_RETURN_IF_ERROR(Launch(host));
+      } else if (std::ranges::any_of(experiment_.faults, RollsBack)) {
+        KONSUL_RETURN_IF_ERROR(TakeImage(host, host.image()));
+      }
     }
     return absl::OkStatus();
   }
@@ -119,7 +134,7 @@ class StartedCluster final : public Target {
     const bool ends = injection.kind == Kind::kEnd || injection.kind == Kind::kRestart;
     if (!ends) kinds_[injection.id] = injection.kind;
     const Kind kind = kinds_[injection.id];
-    if (kind == Kind::kCut || kind == Kind::kNetem) {
+    if (kind == Kind::kCut || kind == Kind::kNetem || kind == Kind::kBlackHole) {
       if (ends) return links_.End(injection.id, effect);
       std::vector<Fabric::Link> links;
       for (const Link& link : injection.links) {
@@ -189,6 +204,9 @@ class StartedCluster final : public Target {
     size_t disk_fault = 0;  // the latest one's position in the experiment
     Instant excused_until{};
     uintmax_t log_before_fill = 0;
+
+    // The directory that a rollback restores.
+    std::string image() const { return data + ".image"; }
   };
 
   std::string root() const { return options_.directory + kDataDirectory; }
@@ -216,6 +234,46 @@ class StartedCluster final : public Target {
     return absl::OkStatus();
   }
 
+  // `to` becomes a new disk with the files of `from`.
+  absl::Status CopyDisk(const std::string& from, const std::string& to) const {
+    umount2(to.c_str(), MNT_DETACH);
+    KONSUL_RETURN_IF_ERROR(MountMemoryDisk(to, experiment_.defaults.disk_size));
+    std::error_code error;
+    std::filesystem::copy(from, to, std::filesystem::copy_options::recursive, error);
+    if (!error) return absl::OkStatus();
+    return absl::FailedPreconditionError(absl::StrCat("cannot copy ", from, ": ", error.message()));
+  }
+
+  // The process stands still meanwhile, so that all files are of one instant.
+  absl::Status TakeImage(const Host& host, const std::string& to) const {
+    const bool runs = host.process != nullptr && host.pauses == 0;
+    if (runs) {
+      host.process->Signal(SIGSTOP);
+      usleep(kStopMicros);
+    }
+    const absl::Status copied = CopyDisk(host.data, to);
+    if (runs) host.process->Signal(SIGCONT);
+    return copied;
+  }
+
+  absl::Status StartCopy(const Host& host) {
+    const Member& original = *host.member;
+    Member copy = original;
+    copy.http.host = workloads::AddressOfCopy(original.http.host);
+    if (!machines_.contains(copy.http.host)) {
+      KONSUL_RETURN_IF_ERROR(AddMachine(copy.http.host).status());
+      KONSUL_RETURN_IF_ERROR(links_.Share(copy.http.host, original.http.host));
+    }
+    const std::string data = host.data + "-copy";
+    KONSUL_RETURN_IF_ERROR(TakeImage(host, data));
+    KONSUL_ASSIGN_OR_RETURN(
+        copies_[original.name],
+        Process::Start({.command = AgentCommand(options_.konsul, *this, copy, data, !host.wiped),
+                        .log = LogOf(original.name + "-copy"),
+                        .network = machines_.at(copy.http.host)}));
+    return absl::OkStatus();
+  }
+
   absl::Status Begin(const Injection& injection, Host& host, Effect& effect) {
     const Kind kind = injection.kind;
     if (kind == Kind::kIoFault || kind == Kind::kIoFill) {
@@ -229,6 +287,7 @@ class StartedCluster final : public Target {
     if (!InjectedFromOutside(kind)) return absl::OkStatus();
     effect.unit = "running nodes hit";
     effect.count += host.process != nullptr ? 1 : 0;
+    if (kind == Kind::kClone) return StartCopy(host);
     if (kind == Kind::kPause) {
       ++host.pauses;
       if (host.process != nullptr) host.process->Signal(SIGSTOP);
@@ -236,6 +295,7 @@ class StartedCluster final : public Target {
     }
     ++host.kills;
     host.process.reset();
+    if (kind == Kind::kRollback) return CopyDisk(host.image(), host.data);
     if (kind != Kind::kWipe) return absl::OkStatus();
     host.wiped = true;
     umount2(host.data.c_str(), MNT_DETACH);
@@ -249,6 +309,10 @@ class StartedCluster final : public Target {
     }
     if (kind == Kind::kIoFill) return --host.fills == 0 ? MakeRoom(host, effect) : absl::OkStatus();
     if (!InjectedFromOutside(kind)) return absl::OkStatus();
+    if (kind == Kind::kClone) {
+      copies_.erase(host.member->name);
+      return absl::OkStatus();
+    }
     if (kind != Kind::kPause) {
       --host.kills;
       return Launch(host);
@@ -289,6 +353,7 @@ class StartedCluster final : public Target {
   Links links_;
   std::map<std::string, const NetworkNamespace*> machines_;  // by address
   std::map<std::string, Host> hosts_;                        // by name
+  std::map<std::string, std::unique_ptr<Process>> copies_;   // by the original's name
   std::map<uint64_t, Kind> kinds_;                           // by injection ID
 };
 
@@ -299,7 +364,7 @@ absl::StatusOr<std::unique_ptr<Target>> MakeStartedCluster(const env::Env& env,
                                                            const Options& options) {
   KONSUL_ASSIGN_OR_RETURN(
       std::unique_ptr<Fabric> fabric,
-      MakeFabric(experiment.execution.real.backend, env::Random(options.seed).Fork("packets")));
+      MakeFabric(BackendOf(experiment), env::Random(options.seed).Fork("packets")));
   auto cluster = std::make_unique<StartedCluster>(env, experiment, options, std::move(fabric));
   KONSUL_RETURN_IF_ERROR(cluster->Prepare());
   return cluster;

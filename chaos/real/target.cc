@@ -47,9 +47,10 @@ std::vector<Member> MembersOf(const Experiment& experiment) {
 
 bool InjectedFromOutside(Injection::Kind kind) {
   using Kind = Injection::Kind;
-  return kind == Kind::kCut || kind == Kind::kNetem || kind == Kind::kKill ||
-         kind == Kind::kPowerLoss || kind == Kind::kWipe || kind == Kind::kPause ||
-         kind == Kind::kIoFill;
+  return kind == Kind::kCut || kind == Kind::kNetem || kind == Kind::kBlackHole ||
+         kind == Kind::kKill || kind == Kind::kPowerLoss || kind == Kind::kWipe ||
+         kind == Kind::kPause || kind == Kind::kIoFill || kind == Kind::kRollback ||
+         kind == Kind::kClone;
 }
 
 const Member& Target::member(const std::string& name) const {

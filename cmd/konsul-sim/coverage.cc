@@ -47,6 +47,8 @@ bool Possible(const std::string& kind, const std::string& role, const std::strin
   if (kind == chaos::KindName(chaos::Injection::Kind::kRestart)) return down;
   const bool kills = kind == chaos::KindName(chaos::Injection::Kind::kKill) ||
                      kind == chaos::KindName(chaos::Injection::Kind::kPowerLoss) ||
+                     kind == chaos::KindName(chaos::Injection::Kind::kRollback) ||
+                     kind == chaos::KindName(chaos::Injection::Kind::kClone) ||
                      kind == chaos::KindName(chaos::Injection::Kind::kPause);
   return !(kills && down) && FaultMatrix::Possible(role, phase);
 }

@@ -44,6 +44,7 @@ bool OfOneKind(const Fault& a, const Fault& b) {
   if (const auto* one = std::get_if<chaos::PodChaos>(&a.body)) {
     const auto& other = std::get<chaos::PodChaos>(b.body);
     return one->lose_unsynced == other.lose_unsynced && one->wipe == other.wipe &&
+           one->rollback == other.rollback &&
            one->restart_after.has_value() == other.restart_after.has_value();
   }
   if (const auto* one = std::get_if<chaos::ProcessChaos>(&a.body)) {
@@ -97,8 +98,10 @@ void SimplerPod(size_t fault, std::vector<ExperimentChange>& out) {
     return std::get<chaos::PodChaos>(e.faults[fault].body);
   };
   out.push_back([at](Experiment& e) { return std::exchange(at(e).lose_unsynced, false); });
+  out.push_back([at](Experiment& e) { return std::exchange(at(e).rollback, 0s) > 0s; });
   out.push_back([at](Experiment& e) {
-    if (at(e).lose_unsynced || !at(e).restart_after.has_value()) return false;
+    if (at(e).lose_unsynced || at(e).rollback > 0s || !at(e).restart_after.has_value())
+      return false;
     at(e).restart_after.reset();
     return true;
   });

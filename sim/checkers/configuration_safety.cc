@@ -171,9 +171,11 @@ void ConfigurationSafety::OnStatus(const raft::Status& status) {
   if (status.role != raft::Role::kLeader || led_[status.id] == status.term) return;
   led_[status.id] = status.term;
   const std::vector<Held>& log = logs_[status.id];
-  if (!log.empty() && log.back().value.IsVoter(status.id)) return;
+  const auto original = originals_.find(status.id);
+  const NodeId member = original == originals_.end() ? status.id : original->second;
+  if (!log.empty() && log.back().value.IsVoter(member)) return;
   const bool open = log.size() >= 2 && status.commit < log.back().index;
-  if (open && log[log.size() - 2].value.IsVoter(status.id)) return;
+  if (open && log[log.size() - 2].value.IsVoter(member)) return;
   Report(status, absl::StrCat("is no voter: its configuration is ",
                               log.empty() ? "none" : Describe(log.back().value)));
 }

@@ -41,6 +41,7 @@ class ConfigurationSafety final : public ServerOracle {
   std::vector<Invariant> invariants() const override { return {{"configuration-safety"}}; }
   void Started(const Recovered& server) override;
   void Decided(const Output& output) override;
+  void Copied(NodeId original, NodeId copy) override { originals_[copy] = original; }
 
   // The log of a server begins, in a new process or because a snapshot took its place: this
   // configuration held at its base (0: none).
@@ -72,6 +73,7 @@ class ConfigurationSafety final : public ServerOracle {
   std::map<NodeId, std::vector<Held>> logs_;
   std::set<std::pair<Index, Term>> seen_;  // entries that were checked when they were first seen
   std::map<NodeId, Term> led_;             // the last term that a server was seen to lead
+  std::map<NodeId, NodeId> originals_;     // by copy
   Index committed_index_;
   raft::Configuration committed_;
 };

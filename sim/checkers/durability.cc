@@ -61,6 +61,7 @@ bool Durability::Image::Explains(const Image& found) const {
 void Durability::Decided(const Output& output) {
   if (output.ready.NeedsPersist()) OnBatch(output.status.id, output.ready);
   for (const raft::Ready::GoneBack& each : output.ready.gone_back) {
+    if (stale_.contains(each.peer)) continue;
     findings_.Report("durability",
                      absl::StrCat("server ", ToHex(output.status.id.value), " finds that ",
                                   ToHex(each.peer.value), " had ", each.had.value,
@@ -102,12 +103,23 @@ void Durability::Forget(NodeId node) {
   it->second.in_flight.clear();
 }
 
+void Durability::RolledBack(NodeId node) {
+  Server& server = servers_[node];
+  server.rolled_back.push_back(server.durable);
+  stale_.insert(node);
+  Forget(node);
+}
+
+bool Durability::Image::Has(const raft::LogPosition& entry) const {
+  if (entry.index < base.index) return true;
+  return entry.index.value <= end() && TermAt(entry.index.value) == entry.term;
+}
+
 bool Durability::Has(NodeId node, const raft::LogPosition& entry) const {
   const auto it = servers_.find(node);
   if (it == servers_.end()) return false;
-  const Image& image = it->second.durable;
-  if (entry.index < image.base.index) return true;
-  return entry.index.value <= image.end() && image.TermAt(entry.index.value) == entry.term;
+  const auto has = [&](const Image& image) { return image.Has(entry); };
+  return has(it->second.durable) || std::ranges::any_of(it->second.rolled_back, has);
 }
 
 void Durability::OnBatch(NodeId node, const raft::Ready& ready) {

@@ -7,8 +7,8 @@
 // contradicts it, is one that a leader had sent and that was complete when the process ended; the
 // log is empty then. That the base is what was committed is log_safety.h's business.
 //
-// Nor does a leader believe of a follower that its disk went back to an older state: none does
-// here.
+// Nor does a leader believe of a follower that its disk went back to an older state, unless a fault
+// has rolled back or copied that follower.
 //
 // Trusts that Observer::OnPersisted means what the consensus core was told. So it finds storage
 // that lies and a server that reports too early; it does not check that messages wait for the
@@ -20,6 +20,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -44,6 +45,8 @@ class Durability final : public ServerOracle {
   void Decided(const Output& output) override;
   void Persisted(NodeId node, const std::optional<raft::HardState>&) override { OnPersisted(node); }
   void Wiped(NodeId node) override { Forget(node); }
+  void RolledBack(NodeId node) override;
+  void Copied(NodeId original, NodeId /*copy*/) override { stale_.insert(original); }
 
   // What a batch asks storage to keep.
   struct Batch {
@@ -63,7 +66,7 @@ class Durability final : public ServerOracle {
   // The oldest batch not yet durable now is; returns it. Nullopt when none is under way.
   std::optional<Batch> OnPersisted(NodeId node);
   // Whether the entry is durable there, or replaced by a durable snapshot. What was on a disk that
-  // was taken away counts.
+  // was taken away or rolled back counts.
   bool Has(NodeId node, const raft::LogPosition& entry) const;
 
  private:
@@ -77,17 +80,20 @@ class Durability final : public ServerOracle {
     uint64_t end() const { return base.index.value + log.size(); }
     // Of an index from the base to the end.
     Term TermAt(uint64_t index) const;
+    bool Has(const raft::LogPosition& entry) const;
     // Whether a process may find `found` where this was durable.
     bool Explains(const Image& found) const;
   };
   struct Server {
     Image durable;
+    std::vector<Image> rolled_back;  // what was durable before each rollback
     std::deque<Batch> in_flight;
     bool known = false;
   };
 
   Findings& findings_;
   std::map<NodeId, Server> servers_;
+  std::set<NodeId> stale_;  // rolled back or copied
 };
 
 }  // namespace konsul::checkers

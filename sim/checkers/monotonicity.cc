@@ -53,7 +53,7 @@ void Monotonicity::OnStatus(const raft::Status& status,
     }
     const auto before = server.match.find(follower.id);
     if (server.led != status.term || before == server.match.end()) continue;
-    if (follower.match >= before->second) continue;
+    if (follower.match >= before->second || stale_.contains(follower.id)) continue;
     Back(status.id, absl::StrCat("match of ", ToHex(follower.id.value)), before->second.value,
          follower.match.value);
   }

@@ -6,15 +6,18 @@
 //   commit    never back within a process. It is not stored: a new process learns it again
 //   log       never ends before its commit index, nor what is durable before what is applied
 //   match     what a leader knows a follower to have never shrinks within its term, as long as the
-//             follower is a member; and it goes on sending behind it
+//             follower is a member that was neither rolled back nor copied; and it goes on sending
+//             behind it
 //
 // Does not check: that they move at all (liveness.h), nor that commit, applied and match are true
-// (log_safety.h, quorums.h, durability.h). After its disk was taken away a server begins again.
+// (log_safety.h, quorums.h, durability.h). After its disk was taken away or rolled back a server
+// begins again.
 #ifndef KONSUL_SIM_CHECKERS_MONOTONICITY_H_
 #define KONSUL_SIM_CHECKERS_MONOTONICITY_H_
 
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "absl/strings/string_view.h"
@@ -41,6 +44,11 @@ class Monotonicity final : public ServerOracle {
   }
   void Applied(const Progress& progress) override { OnApplied(progress.node, progress.index); }
   void Wiped(NodeId node) override { Forget(node); }
+  void RolledBack(NodeId node) override {
+    Forget(node);
+    stale_.insert(node);
+  }
+  void Copied(NodeId original, NodeId /*copy*/) override { stale_.insert(original); }
 
   // A process starts with what it recovered.
   void OnStart(const raft::Status& status);
@@ -66,6 +74,7 @@ class Monotonicity final : public ServerOracle {
 
   Findings& findings_;
   std::map<NodeId, Server> servers_;
+  std::set<NodeId> stale_;  // rolled back or copied
 };
 
 }  // namespace konsul::checkers

@@ -32,10 +32,21 @@ bool Quorums::Quorum(const raft::Configuration& configuration, Agrees agrees) {
   return true;
 }
 
+bool Quorums::AnyAgrees(NodeId member, Agrees agrees) const {
+  return agrees(member) || std::ranges::any_of(originals_, [&](const auto& copy) {
+           return copy.second == member && agrees(copy.first);
+         });
+}
+
 void Quorums::OnStatus(const raft::Status& status, const raft::Configuration& configuration) {
   if (status.role != raft::Role::kLeader || led_[status.id] == status.term) return;
   led_[status.id] = status.term;
-  const auto voted = [&](NodeId id) { return elections_.Voted(id, status.term, status.id); };
+  const auto original = originals_.find(status.id);
+  const NodeId candidate = original == originals_.end() ? status.id : original->second;
+  const auto voted = [&](NodeId member) {
+    return AnyAgrees(member,
+                     [&](NodeId id) { return elections_.Voted(id, status.term, candidate); });
+  };
   if (Quorum(configuration, voted)) return;
   findings_.Report("quorums",
                    absl::StrCat(ToHex(status.id.value), " leads term ", status.term.value,
@@ -49,7 +60,10 @@ void Quorums::OnCommit(const raft::Status& status, absl::Span<const raft::Entry>
   if (status.role != raft::Role::kLeader) return;
   for (const raft::Entry& entry : entries) {
     if (entry.term != status.term) continue;
-    const auto has = [&](NodeId id) { return durability_.Has(id, {entry.index, entry.term}); };
+    const auto has = [&](NodeId member) {
+      return AnyAgrees(member,
+                       [&](NodeId id) { return durability_.Has(id, {entry.index, entry.term}); });
+    };
     const std::vector<const raft::Configuration*> configurations = in_force(status.id, entry.index);
     if (configurations.empty() ||
         std::any_of(configurations.begin(), configurations.end(),

@@ -2,7 +2,8 @@
 //   election   when a server begins to lead a term, a quorum of the configuration in its log has
 //              durably voted for it in that term
 //   commit     when a leader commits an entry of its term, a quorum has it durably
-// A joint configuration needs a majority of its old voters and one of its new ones.
+// A joint configuration needs a majority of its old voters and one of its new ones. A voter and
+// its copies count once together.
 //
 // Looks at the same disks as durability.h and trusts the same reports. Does not check who may vote
 // for whom (log_safety.h sees the consequences), nor followers that commit what a leader tells
@@ -42,6 +43,7 @@ class Quorums final : public ServerOracle {
     OnCommit(output.status, output.ready.committed,
              [this](NodeId node, Index from) { return configurations_->InForce(node, from); });
   }
+  void Copied(NodeId original, NodeId copy) override { originals_[copy] = original; }
 
   // After every input; `configuration` is the one in force there.
   void OnStatus(const raft::Status& status, const raft::Configuration& configuration);
@@ -55,12 +57,15 @@ class Quorums final : public ServerOracle {
  private:
   using Agrees = absl::FunctionRef<bool(NodeId)>;
   static bool Quorum(const raft::Configuration& configuration, Agrees agrees);
+  // Whether the member or one of its copies does.
+  bool AnyAgrees(NodeId member, Agrees agrees) const;
 
   const ElectionSafety& elections_;
   const Durability& durability_;
   const ConfigurationSafety* const configurations_;
   Findings& findings_;
-  std::map<NodeId, Term> led_;  // the last term that a server was seen to lead
+  std::map<NodeId, Term> led_;          // the last term that a server was seen to lead
+  std::map<NodeId, NodeId> originals_;  // by copy
 };
 
 }  // namespace konsul::checkers

@@ -412,6 +412,31 @@ TEST_F(QuorumsTest, ALeaderHasDurableVotesOfAMajority) {
   EXPECT_EQ(FirstOracle(findings_), "quorums");
 }
 
+TEST_F(QuorumsTest, AVoterAndItsCopyCountOnce) {
+  quorums_.Copied(NodeId(1), NodeId(11));
+  quorums_.Copied(NodeId(3), NodeId(13));
+  Vote(1);
+  Vote(13);
+  quorums_.OnStatus(MakeStatus(1, 2, raft::Role::kLeader), Config({1, 2, 3}));
+  EXPECT_TRUE(findings_.empty());
+  Persist(1, MakeEntry(1, 2, "a"));
+  Persist(11, MakeEntry(1, 2, "a"));
+  Commit(Config({1, 2, 3}));
+  EXPECT_EQ(FirstOracle(findings_), "quorums");
+}
+
+TEST_F(QuorumsTest, WhatARollbackTookStillCountsAndIsMissedOnlyOnce) {
+  Persist(1, MakeEntry(1, 2, "a"));
+  Persist(2, MakeEntry(1, 2, "a"));
+  durability_.RolledBack(NodeId(2));
+  durability_.OnStart(NodeId(2), {}, {}, {});
+  Commit(Config({1, 2, 3}));
+  EXPECT_TRUE(findings_.empty());
+  Persist(2, MakeEntry(1, 2, "a"));
+  durability_.OnStart(NodeId(2), {}, {}, {});
+  EXPECT_EQ(FirstOracle(findings_), "durability");
+}
+
 TEST_F(QuorumsTest, OfBothHalvesOfAJointConfiguration) {
   Vote(1);
   Vote(4);

@@ -52,6 +52,11 @@ class ServerOracle {
   virtual void Applied(const Progress& /*progress*/) {}
   // The server's disk was taken away: who starts there next is somebody else.
   virtual void Wiped(NodeId /*node*/) {}
+  // The server's disk was put back to an earlier image.
+  virtual void RolledBack(NodeId /*node*/) {}
+  // A copy of a server starts. It reports as `copy`, while configurations and messages know only
+  // `original`.
+  virtual void Copied(NodeId /*original*/, NodeId /*copy*/) {}
 };
 
 }  // namespace konsul::checkers

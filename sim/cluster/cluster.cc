@@ -202,6 +202,7 @@ chaos::Inventory Cluster::Inventory() const {
       if (node.running) node.labels["raft"] = server->observer().leads() ? "leader" : "follower";
       node.running = node.running && !server->fragile();
       node.only_copy = !begun;
+      node.rejoining = server->rejoining();
     }
   }
   for (const Agent& agent : agents_) add("agent", *agent.host, agent.number);

@@ -1,5 +1,6 @@
 #include "sim/cluster/injector.h"
 
+#include <algorithm>
 #include <string>
 
 #include "absl/strings/str_cat.h"
@@ -57,6 +58,7 @@ void Injector::Begin(const chaos::Injection& injection) {
     case Kind::kReset:
     case Kind::kClog:
     case Kind::kHalfOpen:
+    case Kind::kBlackHole:
       return links_.Begin(injection);
     case Kind::kKill:
     case Kind::kPowerLoss:
@@ -66,6 +68,11 @@ void Injector::Begin(const chaos::Injection& injection) {
         Terminate(name, grace, injection.kind);
       }
       return;
+    case Kind::kRollback:
+      for (const std::string& name : injection.targets) {
+        RollBack(name, BodyOf<chaos::PodChaos>(injection).rollback);
+      }
+      return;
     case Kind::kPause:
       for (const std::string& name : injection.targets) {
         cluster_.HostOf(name).Pause(injection.lasts);
@@ -73,6 +80,7 @@ void Injector::Begin(const chaos::Injection& injection) {
       return;
     case Kind::kSlow:
     case Kind::kNoDescriptors:
+    case Kind::kClone:
       return ApplyProcessFault(injection, true);
     case Kind::kClock:
       return BeginClock(injection);
@@ -159,7 +167,42 @@ void Injector::Restart(const chaos::Injection& injection) {
                   absl::StrCat(name, " starts as version ", *pod.version));
     }
     if (server != nullptr && pod.wipe) cluster_.Reinstall(*server);
+    if (pod.rollback > 0s) AwaitRejoin(name);
     Start(name);
+  }
+}
+
+void Injector::RollBack(const std::string& name, Duration age) {
+  Stop(name, chaos::Injection::Kind::kPowerLoss);
+  const sim::DiskImage image = images_.Find(name, age);
+  if (image == nullptr) {
+    ++counts_["rollback-without-image"];
+  } else if (ServerHost* server = cluster_.ServerOf(name)) {
+    server->RollBack(image);
+  } else {
+    cluster_.HostOf(name).disk().Restore(image);
+  }
+}
+
+void Injector::AwaitRejoin(const std::string& name) {
+  ServerHost* server = cluster_.ServerOf(name);
+  if (server == nullptr || !server->deployed()) return;
+  Index last;
+  for (const auto& peer : cluster_.servers(workloads::DatacenterOf(server->host()))) {
+    const raft::Raft* raft = peer->observer().raft();
+    if (raft != nullptr) last = std::max(last, raft->status().last_index);
+  }
+  server->AwaitRejoin(last);
+}
+
+void Injector::ApplyClone(const chaos::Injection& injection, bool begin) {
+  for (const std::string& name : injection.targets) {
+    if (begin) {
+      copies_.Start(name);
+    } else {
+      copies_.Destroy(name);
+      AwaitRejoin(name);
+    }
   }
 }
 
@@ -169,6 +212,7 @@ void Injector::ApplyProcessFault(const chaos::Injection& injection, bool begin) 
   const auto& process = BodyOf<chaos::ProcessChaos>(injection);
   // A pause ends by itself.
   if (process.action == Action::kPause) return;
+  if (process.action == Action::kClone) return ApplyClone(injection, begin);
   const bool slow = process.action == Action::kSlow;
   for (const std::string& name : injection.targets) {
     auto& all = process_faults_[{name, slow}];

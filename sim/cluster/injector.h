@@ -8,6 +8,8 @@
 //                       The old one is a member that never answers again
 //   move                a server comes back with its data at another port; what it is told of the
 //                       others is where they are then, and nobody tells them
+//   rollback            a power loss, after which the disk is an earlier image (disk_images.h)
+//   clone               a copy of a machine runs beside it (copies.h)
 //   rolling restart     one after the other; each step is a kill and a restart, maybe of another
 //                       version of the program
 //   pause, slow         a process that stands still, or whose processor is late each time
@@ -31,6 +33,8 @@
 #include "chaos/experiment.h"
 #include "chaos/injection.h"
 #include "sim/cluster/cluster.h"
+#include "sim/cluster/copies.h"
+#include "sim/cluster/disk_images.h"
 #include "sim/cluster/link_faults.h"
 #include "sim/cluster/tunables.h"
 #include "sim/world.h"
@@ -40,12 +44,18 @@ namespace konsul::cluster {
 class Injector {
  public:
   // Everything must outlive the injector.
-  Injector(sim::World& world, Cluster& cluster, const chaos::Experiment& experiment,
+  Injector(sim::World& world, Cluster& cluster, Copies& copies, const chaos::Experiment& experiment,
            const Tunables& tunables)
-      : world_(world), cluster_(cluster), links_(world, cluster, experiment, tunables) {}
+      : world_(world),
+        cluster_(cluster),
+        copies_(copies),
+        links_(world, cluster, experiment, tunables),
+        images_(world, cluster, experiment) {}
 
   // Before the first process starts, once all hosts exist.
   void Connect() { links_.Connect(); }
+  // At the start of the fault phase.
+  void BeginFaults() { images_.Begin(); }
   // Not from fibers.
   void Apply(const chaos::Injection& injection);
   // Whatever is left: links, clocks, disks and processes are as at the beginning afterwards.
@@ -67,6 +77,10 @@ class Injector {
   void Begin(const chaos::Injection& injection);
   void End(const chaos::Injection& injection);
   void Restart(const chaos::Injection& injection);
+  void RollBack(const std::string& name, Duration age);
+  // If `name` is a server, it counts as rejoining until it has all that its peers have now.
+  void AwaitRejoin(const std::string& name);
+  void ApplyClone(const chaos::Injection& injection, bool begin);
   void ApplyProcessFault(const chaos::Injection& injection, bool begin);
   void BeginClock(const chaos::Injection& injection);
   void EndClock(const chaos::Injection& injection);
@@ -83,7 +97,9 @@ class Injector {
 
   sim::World& world_;
   Cluster& cluster_;
+  Copies& copies_;
   LinkFaults links_;
+  DiskImages images_;
   // By host, and whether it is slowness rather than a lack of descriptors.
   std::map<std::pair<std::string, bool>, std::multiset<int64_t>> process_faults_;
   std::map<uint64_t, std::vector<std::pair<std::string, uint64_t>>> armed_;  // disk faults, by id

@@ -48,7 +48,8 @@ chaos::NetworkChaos LinkFaults::Distance(sim::HostId from, sim::HostId to) const
 
 void LinkFaults::Begin(const chaos::Injection& injection) {
   using Kind = chaos::Injection::Kind;
-  if (injection.kind == Kind::kNetem) return Shape(injection, true);
+  if (injection.kind == Kind::kNetem || injection.kind == Kind::kBlackHole)
+    return Shape(injection, true);
   const std::set<chaos::Link> links(injection.links.begin(), injection.links.end());
   for (const chaos::Link& link : injection.links) {
     // Both sides of a connection are reset at once.
@@ -67,7 +68,7 @@ void LinkFaults::Begin(const chaos::Injection& injection) {
 void LinkFaults::End(const chaos::Injection& injection) {
   using Action = chaos::NetworkChaos::Action;
   const Action action = BodyOf(injection).action;
-  if (action == Action::kNetem) return Shape(injection, false);
+  if (action == Action::kNetem || action == Action::kBlackHole) return Shape(injection, false);
   // A clog ends by itself; the others are over at once.
   if (action != Action::kPartition) return;
   for (const chaos::Link& link : injection.links) Cut(link, -1);
@@ -139,8 +140,12 @@ void LinkFaults::ApplyShapes(const LinkKey& link) {
   const chaos::NetworkChaos distance = Distance(from, to);
   chaos::NetworkChaos all{.loss_ppm = distance.loss_ppm, .rate = distance.rate};
   if (all.loss_ppm > 0) datagrams.loss_ppm = all.loss_ppm;
+  uint32_t packet_max = UINT32_MAX;
   for (const Shaped& shape : shapes_[link]) {
     const chaos::NetworkChaos& how = shape.how;
+    if (how.action == chaos::NetworkChaos::Action::kBlackHole) {
+      packet_max = std::min(packet_max, how.mtu);
+    }
     if (how.latency > Duration::zero() || how.jitter > Duration::zero()) {
       all.latency = how.latency;
       all.jitter = how.jitter;
@@ -165,6 +170,7 @@ void LinkFaults::ApplyShapes(const LinkKey& link) {
   sim::Network& network = world_.network();
   network.SetLatency(from, to, model);
   network.SetDatagramFaults(from, to, datagrams);
+  network.SetPacketMax(from, to, packet_max);
   uint64_t& rate = rates_[link];
   if (rate != all.rate) network.SetRate(from, to, all.rate);
   rate = all.rate;

@@ -5,6 +5,7 @@
 //              flapping and swizzling are many of these (chaos/shapes.h, chaos/director.h)
 //   clog       all comes, but only at the end; of a link, or of one of its connections
 //   netem      latency, loss, rate; duplicates, corruption, reordering, truncation of datagrams
+//   black-hole only small packets pass; of several on a link the smallest size counts
 //   reset      connections end on both sides after a random byte, or for who dialed
 //   half-open  one side forgets its connections, the other is not told
 // They may overlap: a link stays cut until the last cut of it has ended, and of each number of the

@@ -25,11 +25,11 @@ size_t Oracles::TakeNewConfigurations() {
 void NodeObserver::Mute(bool muted) {
   muted_ = muted;
   if (muted) raft_ = nullptr;
-  if (oracles_.recorder == nullptr) return;
+  if (recorder() == nullptr) return;
   if (muted) {
-    oracles_.recorder->OnDown(number_);
+    recorder()->OnDown(number_);
   } else {
-    oracles_.recorder->OnUp(number_);
+    recorder()->OnUp(number_);
   }
 }
 
@@ -39,33 +39,50 @@ void NodeObserver::Forget() {
   applied_ = base_ = configuration_index_ = Index(0);
 }
 
+void NodeObserver::RolledBack() {
+  rolled_back_ = true;
+  for (checkers::ServerOracle* oracle : oracles_.all) oracle->RolledBack(id_);
+}
+
+raft::Status NodeObserver::StatusOf(const raft::Raft& raft) const {
+  raft::Status status = raft.status();
+  status.id.value += copy_;
+  return status;
+}
+
 void NodeObserver::OnStart(const raft::Raft& raft) {
   if (muted_) return;
   raft_ = &raft;
-  const raft::Status status = raft.status();
+  const raft::Status status = StatusOf(raft);
   // The one before had left, and its data are gone.
   if (id_ != NodeId(0) && id_ != status.id) Forget();
   id_ = status.id;
+  if (std::exchange(rolled_back_, false) && applied_ > status.last_index) {
+    oracles_.entries_rolled_back += applied_ - status.last_index;
+  }
   applied_ = status.applied;
   restores_.reset();
   hard_states_.clear();
   base_ = status.log_base;
   checkers::ServerOracle::Recovered recovered{address_, status, raft.PointAt(base_), {}};
   for (Index i = base_ + 1; i <= status.last_index; ++i) recovered.log.push_back(*raft.EntryAt(i));
-  for (checkers::ServerOracle* oracle : oracles_.all) oracle->Started(recovered);
-  if (oracles_.recorder != nullptr) oracles_.recorder->OnStart(number_, status);
+  for (checkers::ServerOracle* oracle : oracles_.all) {
+    if (copy_ != 0) oracle->Copied(raft.status().id, id_);
+    oracle->Started(recovered);
+  }
+  if (recorder() != nullptr) recorder()->OnStart(number_, status);
 }
 
 void NodeObserver::OnStep(const raft::Message& message) {
   if (muted_) return;
   for (checkers::ServerOracle* oracle : oracles_.all) oracle->Received(message);
-  if (oracles_.recorder != nullptr) oracles_.recorder->OnStep(message);
+  if (recorder() != nullptr) recorder()->OnStep(message);
 }
 
 void NodeObserver::OnReady(const raft::Raft& raft, const raft::Ready& ready) {
   if (muted_) return;
   raft.CheckInvariants();
-  const raft::Status status = raft.status();
+  const raft::Status status = StatusOf(raft);
   const bool new_base = std::exchange(base_, status.log_base) != status.log_base;
   if (new_base) ++(ready.restore.has_value() ? oracles_.restores : oracles_.compactions);
   if (ready.restore.has_value()) restores_ = ready.restore->index;
@@ -75,7 +92,7 @@ void NodeObserver::OnReady(const raft::Raft& raft, const raft::Ready& ready) {
   for (checkers::ServerOracle* oracle : oracles_.all) {
     oracle->Decided({raft, status, ready, new_base});
   }
-  if (oracles_.recorder != nullptr) oracles_.recorder->OnReady(number_, status, ready);
+  if (recorder() != nullptr) recorder()->OnReady(number_, status, ready);
 }
 
 std::string NodeObserver::Describe() const {
@@ -103,9 +120,9 @@ void NodeObserver::OnPersisted(const raft::Raft& raft) {
     hard_states_.pop_front();
   }
   for (checkers::ServerOracle* oracle : oracles_.all) {
-    oracle->Persisted(raft.status().id, hard_state);
+    oracle->Persisted(StatusOf(raft).id, hard_state);
   }
-  if (oracles_.recorder != nullptr) oracles_.recorder->OnPersisted(number_, raft.status());
+  if (recorder() != nullptr) recorder()->OnPersisted(number_, raft.status());
 }
 
 void NodeObserver::OnApplied(NodeId node, Index index, const Hash128& digest) {
@@ -114,28 +131,29 @@ void NodeObserver::OnApplied(NodeId node, Index index, const Hash128& digest) {
   // The snapshot that was loaded may be a later one.
   const bool restored = restores_ && index >= *restores_;
   if (restored) restores_.reset();
-  const checkers::ServerOracle::Progress progress{address_, node, index, digest, restored};
+  const checkers::ServerOracle::Progress progress{address_, NodeId(node.value + copy_), index,
+                                                  digest, restored};
   for (checkers::ServerOracle* oracle : oracles_.all) oracle->Applied(progress);
-  if (oracles_.recorder != nullptr) oracles_.recorder->OnApplied(number_, index);
+  if (recorder() != nullptr) recorder()->OnApplied(number_, index);
 }
 
 uint64_t NodeObserver::OnCall(const server::PeerCall& call) {
-  if (muted_ || oracles_.recorder == nullptr) return 0;
+  if (muted_ || recorder() == nullptr) return 0;
   using Kind = server::PeerCall::Kind;
   if (call.kind == Kind::kSnapshotPiece) {
-    return oracles_.recorder->OnPiece(call.from, call.to, call.snapshot, call.bytes, call.first);
+    return recorder()->OnPiece(call.from, call.to, call.snapshot, call.bytes, call.first);
   }
   using Shown = report::CallRecord::Kind;
   const Shown kind = call.kind == Kind::kWrite        ? Shown::kWrite
                      : call.kind == Kind::kReadIndex  ? Shown::kReadIndex
                      : call.kind == Kind::kWanForward ? Shown::kWanForward
                                                       : Shown::kWanInternal;
-  return oracles_.recorder->OnCall(kind, call.from, call.to);
+  return recorder()->OnCall(kind, call.from, call.to);
 }
 
 void NodeObserver::OnAnswer(uint64_t call, const absl::Status& status, uint64_t have) {
-  if (muted_ || oracles_.recorder == nullptr) return;
-  oracles_.recorder->OnAnswer(call, status.ok() ? "" : status.ToString(), have);
+  if (muted_ || recorder() == nullptr) return;
+  recorder()->OnAnswer(call, status.ok() ? "" : status.ToString(), have);
 }
 
 }  // namespace konsul::cluster

@@ -45,6 +45,8 @@ class Oracles {
   uint64_t restores = 0;
   uint64_t compactions = 0;
   size_t snapshots_begun = 0;
+  uint64_t copies = 0;
+  uint64_t entries_rolled_back = 0;  // that servers had applied, and lacked after a rollback
 
  private:
   size_t leaders_told_ = 0;
@@ -58,11 +60,16 @@ class NodeObserver : public server::Observer {
   // `number` of the machine among those of all datacenters, from 0; `address` is its IP address.
   NodeObserver(Oracles& oracles, size_t number, std::string address)
       : oracles_(oracles), number_(number), address_(std::move(address)) {}
+  // For the one process of a copy. Oracles know it by an ID of its own; the recorder omits it.
+  NodeObserver(Oracles& oracles, std::string address)
+      : oracles_(oracles), address_(std::move(address)), copy_(++oracles.copies) {}
 
   void Mute(bool muted);
 
   // The disk was taken away: the next server is somebody else, or has lost its memory.
   void Forget();
+  // The disk was put back to an earlier image.
+  void RolledBack();
 
   void OnStart(const raft::Raft& raft) override;
   void OnEnd() override { raft_ = nullptr; }
@@ -94,12 +101,17 @@ class NodeObserver : public server::Observer {
   Index configuration_index() const { return configuration_index_; }
 
  private:
+  raft::Status StatusOf(const raft::Raft& raft) const;
+  report::Recorder* recorder() const { return copy_ == 0 ? oracles_.recorder : nullptr; }
+
   Oracles& oracles_;
-  const size_t number_;
+  const size_t number_ = 0;
   const std::string address_;
+  const uint64_t copy_ = 0;  // added to the ID of a copy
   const raft::Raft* raft_ = nullptr;
   bool muted_ = false;
   NodeId id_;
+  bool rolled_back_ = false;  // since its last start
   Index applied_;
   Index base_;
   Index configuration_index_;

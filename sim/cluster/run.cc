@@ -51,7 +51,7 @@ Run::Run(const chaos::Experiment& experiment, const RunOptions& options)
                      world_.Note(sim::HostId(0), HashContent(done.why), chaos::Describe(done));
                      director_.Note(std::move(done));
                    }),
-      injector_(world_, cluster_, experiment, tunables_),
+      injector_(world_, cluster_, copies_, experiment, tunables_),
       director_(experiment, world_.Fork("chaos")),
       availability_(NamesOf("n", experiment.datacenters[0].servers),
                     NamesOf("c", experiment.datacenters[0].clients), experiment.liveness.progress,
@@ -77,12 +77,15 @@ Run::Run(const chaos::Experiment& experiment, const RunOptions& options)
   for (size_t i = 0; i < kBuggifySites; ++i) {
     world_.buggify().Arm(static_cast<BuggifySite>(i), tunables_.buggify[i], world_.Fork("buggify"));
   }
-  for (const sim::HostId id : world_.host_ids()) {
-    world_.host(id).log().SetLevel(options.log_level);
-    world_.host(id).log().SetSink(LogSink(options));
-  }
+  for (const sim::HostId id : world_.host_ids()) ForwardLog(world_.host(id));
   injector_.Connect();
   if (options.until_event > 0) world_.StopAtEvent(options.until_event);
+}
+
+void Run::ForwardLog(sim::Host& host) {
+  host.log().SetLevel(options_.log_level);
+  host.log().SetSink(LogSink(options_));
+  if (options_.recorder != nullptr) options_.recorder->NameHost(host.id(), host.name());
 }
 
 Report Run::Execute() {
@@ -142,6 +145,7 @@ void Run::FaultPhase() {
   faults_began_ = world_.now();
   context_.Phase("faults");
   injecting_ = true;
+  injector_.BeginFaults();
   ArmDirector();
   for (const auto& workload : workloads_) workload->BeginFaults();
   if (experiment_.liveness.progress > Duration::zero()) {

@@ -15,6 +15,7 @@
 #include "core/base/probe.h"
 #include "sim/checkers/availability.h"
 #include "sim/cluster/cluster.h"
+#include "sim/cluster/copies.h"
 #include "sim/cluster/evidence.h"
 #include "sim/cluster/fault_matrix.h"
 #include "sim/cluster/injector.h"
@@ -38,7 +39,10 @@ class Run {
  public:
   Run(const chaos::Experiment& experiment, const RunOptions& options);
   // Kills all processes first: they refer to members of the run.
-  ~Run() { cluster_.KillAll(); }
+  ~Run() {
+    copies_.DestroyAll();
+    cluster_.KillAll();
+  }
   Report Execute();
   // The report of a run whose Execute will never return, because a check failed in it.
   Report ReportOfFailedCheck(const std::string& text);
@@ -56,6 +60,7 @@ class Run {
   void Judge();
   Report MakeReport();
 
+  void ForwardLog(sim::Host& host);
   // After fibers of a host ran.
   void AfterStep(sim::HostId host);
   void ReportSituation();
@@ -94,6 +99,7 @@ class Run {
   std::optional<workloads::SteadyState> steady_state_;
   struct Script;
   std::shared_ptr<Script> script_;  // null if the experiment has none
+  Copies copies_{world_, cluster_, oracles_, [this](sim::Host& host) { ForwardLog(host); }};
   Injector injector_;
   Evidence evidence_{world_, cluster_, experiment_};
   chaos::Director director_;

@@ -39,6 +39,8 @@ bool Run::HealCore() {
   const Index known = oracles_[0].servers.configurations.committed_index();
   for (const auto& server : cluster_.servers(0)) {
     if (server->observer().configuration_index() > known) return false;
+    // Its peers may be needed to show it what it has lost.
+    if (server->rejoining()) return false;
   }
   if (members.empty() || members.joint()) return false;
   env::Random random = world_.Fork("core");

@@ -68,6 +68,7 @@ Report Run::MakeReport() {
     report.probes["configurations"] += oracles.servers.configurations.changes();
     report.probes["compactions"] += oracles.compactions;
     report.probes["snapshots-installed"] += oracles.restores;
+    report.probes["entries-rolled-back"] += oracles.entries_rolled_back;
     report.probes["digests-compared"] += oracles.servers.digests.comparisons();
   }
   report.probes["availability-judged"] = availability_.judged();

@@ -80,6 +80,7 @@ void ServerHost::Empty() {
   // These faults were armed for the disk that is gone.
   for (const uint64_t fault : misdirects_) host_.disk().Disarm(fault);
   misdirects_.clear();
+  rejoins_at_.reset();
   exit_.reset();
 }
 
@@ -182,6 +183,21 @@ void ServerHost::Rebuild(checkers::StateDigest& oracle) {
     rebuild_failure_ = rebuilt.status();
     if (rebuilt.ok()) oracle.OnRebuilt(observer_.id(), rebuilt->kept, rebuilt->anew);
   });
+}
+
+void ServerHost::RollBack(const sim::DiskImage& image) {
+  host_.disk().Restore(image);
+  observer_.RolledBack();
+}
+
+bool ServerHost::rejoining() {
+  const raft::Raft* raft = observer_.raft();
+  if (!rejoins_at_.has_value()) return false;
+  if (raft == nullptr || raft->status().leader == NodeId(0) || observer_.applied() < *rejoins_at_) {
+    return true;
+  }
+  rejoins_at_.reset();
+  return false;
 }
 
 bool ServerHost::RestoreBackup() {

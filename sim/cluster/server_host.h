@@ -94,6 +94,12 @@ class ServerHost {
   // Puts the disk back to what it was when the server had just been deployed: its identity, and
   // nothing else. False when nobody took a backup in time.
   bool RestoreBackup();
+  // Puts back an image of this server's own disk. The machine must be without power.
+  void RollBack(const sim::DiskImage& image);
+  // It may lack entries that were acknowledged in its name, up to `last`: it is rejoining until it
+  // knows a leader and has applied them.
+  void AwaitRejoin(Index last) { rejoins_at_ = last; }
+  bool rejoining();
 
  private:
   void Empty();
@@ -119,6 +125,7 @@ class ServerHost {
   std::optional<uint64_t> persisted_then_;  // NodeObserver::persisted() when all were seen spent
   uint64_t first_start_ = 0;                // host_.starts() of the first start of this life
   std::string backup_;
+  std::optional<Index> rejoins_at_;
   std::optional<absl::Status> exit_;
   absl::Status rebuild_failure_;
 };

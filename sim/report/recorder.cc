@@ -112,6 +112,11 @@ void Recorder::SetApplied(size_t server, Index applied) {
   progress.back().applied = applied.value;
 }
 
+void Recorder::NameHost(sim::HostId host, const std::string& name) {
+  hosts_.resize(std::max<size_t>(hosts_.size(), host.value));
+  hosts_[host.value - 1] = name;
+}
+
 std::string Recorder::HostName(sim::HostId host) const {
   return host.value == 0 || host.value > hosts_.size() ? "" : hosts_[host.value - 1];
 }

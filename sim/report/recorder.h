@@ -30,6 +30,8 @@ class Recorder {
   // `hosts`: the names of all simulated hosts, in the order of their numbers; the servers come
   // first. Every server is down.
   void Begin(std::function<sim::Time()> now, size_t servers, std::vector<std::string> hosts);
+  // Of a host that was added later.
+  void NameHost(sim::HostId host, const std::string& name);
 
   // A server's process, and its consensus (server::Observer). `server` counts from 0.
   void OnUp(size_t server) { SetState(server, State::kStarting, 0); }

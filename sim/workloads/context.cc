@@ -5,6 +5,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
 #include "core/base/check.h"
 #include "core/fiber/scheduler.h"
 #include "sim/report/recorder.h"
@@ -19,6 +20,12 @@ std::string AddressIn(size_t datacenter, size_t b, size_t c, size_t d) {
 size_t DatacenterOf(const sim::ClientHost& host) {
   const std::string& ip = host.ip();
   return ip[4] == '.' ? 0 : static_cast<size_t>(ip[3] - '0');
+}
+
+std::string AddressOfCopy(const std::string& original) {
+  const std::vector<std::string> parts = absl::StrSplit(original, '.');
+  const size_t network = std::stoul(parts[1]);
+  return AddressIn(network / 10, 3, network % 10, std::stoul(parts[3]));
 }
 
 bool Site::Has(const std::string& host) const {

@@ -40,6 +40,8 @@ struct Files;
 // The IP address 10.B.C.D of the first datacenter is 10.(B+10).C.D in the second, and so on.
 std::string AddressIn(size_t datacenter, size_t b, size_t c, size_t d);
 size_t DatacenterOf(const sim::ClientHost& host);
+// Where the fault `clone` starts the copy of a server or agent with this address.
+std::string AddressOfCopy(const std::string& original);
 
 // The node has certainly not carried out the request, for a reason that passes: load, a token that
 // it cannot verify without a leader, or an upgrade that is not complete.

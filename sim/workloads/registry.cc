@@ -71,6 +71,7 @@ WorkloadType Peerings();
 WorkloadType VirtualAddresses();
 WorkloadType PortalModel();
 WorkloadType Applications();
+WorkloadType CopiedNodes();
 
 const std::vector<WorkloadType>& WorkloadTypes() {
   // In the order in which they get their machines and their numbers in the history.
@@ -134,7 +135,8 @@ const std::vector<WorkloadType>& WorkloadTypes() {
                                                                Peerings(),
                                                                VirtualAddresses(),
                                                                PortalModel(),
-                                                               Applications()};
+                                                               Applications(),
+                                                               CopiedNodes()};
   return *all;
 }
 

@@ -66,6 +66,18 @@ class Started(ChaosTest):
         self.assertIn("elected leader", (self.results / "report.html").read_text())
         self.assert_nothing_is_left()
 
+    def test_a_black_hole_drops_packets(self):
+        hole = fault("NetworkChaos", {"mtu": 100}, action="black-hole", duration="1s")
+        result = self.check(self.experiment(hole), "pass")
+        self.assertEqual(result["effects"][0]["unit"], "packets dropped")
+
+    def test_a_rolled_back_server_catches_up(self):
+        follower = {"labelSelectors": {"raft": "follower"}}
+        self.check(self.experiment(kill({"rollback": "1s"}, selector=follower)), "pass")
+        logs = "".join(path.read_text() for path in self.results.glob("logs/n*.log"))
+        self.assertIn("has lost entries", logs)
+        self.assert_nothing_is_left()
+
     def test_without_root(self):
         options = {}
         if os.geteuid() == 0:

@@ -66,6 +66,38 @@ spec:
                       liveness_within, "}\n", faults);
 }
 
+TEST_F(RunnerTest, ARolledBackFollowerLacksEntriesAndCatchesUp) {
+  const Report report = RunText(Scenario(R"(
+  faults:
+    - {name: back, at: 3s, type: PodChaos, restart: {after: 100ms, rollback: 2s},
+       podChaos: {action: pod-kill, mode: one, selector: {labelSelectors: {raft: follower}}}})"),
+                                1);
+  EXPECT_EQ(report.verdict, Verdict::kPass) << FindingsOf(report);
+  EXPECT_EQ(report.probes.at("fault-rollback"), 1u);
+  EXPECT_GT(report.probes.at("entries-rolled-back"), 10u);
+}
+
+TEST_F(RunnerTest, AllDisksSlowDownTogether) {
+  const Report report = RunText(Scenario(R"(
+  faults:
+    - {name: slow, at: 1s, type: IOChaos, ioChaos: {action: latency, mode: all, delay: 1200ms,
+       selector: {labelSelectors: {component: server}}, duration: 3s}})"),
+                                1);
+  EXPECT_EQ(report.verdict, Verdict::kPass) << FindingsOf(report);
+  EXPECT_EQ(report.schedule.at(0).targets.size(), 3u);
+  EXPECT_GE(checkers::Percentile(report.measurements.leader_gaps, 100), 1200ms);
+}
+
+TEST_F(RunnerTest, ABlackHoleStopsWritesUntilItEnds) {
+  const Report report = RunText(Scenario(R"(
+  faults:
+    - {name: hole, at: 1s, type: NetworkChaos, mtu: 20,
+       networkChaos: {action: black-hole, mode: all, selector: {}, duration: 2s}})"),
+                                1);
+  EXPECT_EQ(report.verdict, Verdict::kPass) << FindingsOf(report);
+  EXPECT_GE(checkers::Percentile(report.measurements.leader_gaps, 100), 1900ms);
+}
+
 TEST_F(RunnerTest, AQuietClusterAnswersEverything) {
   const Report report = RunText(Scenario(""), 1);
   EXPECT_EQ(report.verdict, Verdict::kPass) << FindingsOf(report);
