@@ -97,11 +97,15 @@ class AgentWorkload final : public Workload {
     });
   }
 
-  void ConfigureNewServer(node::Options& options) override {
-    for (auto& [name_space, services] : known_[options.http.front().host]) {
-      for (auto& [id, service] : services) {
-        ++service.changes;
-        service.port.reset();
+  void ConfigureNewServer(node::Options& options) override { LoseDisk(options.http.front().host); }
+
+  void FaultsChanged(const std::vector<const chaos::Injection*>& faults) override {
+    for (const chaos::Injection* fault : faults) {
+      if (fault->kind != chaos::Injection::Kind::kRollback) continue;
+      for (const auto* nodes : {&context_.sites[0].servers, &context_.sites[0].agents}) {
+        for (const Site::Node& node : *nodes) {
+          if (std::ranges::count(fault->targets, node.name) > 0) LoseDisk(node.http.host);
+        }
       }
     }
   }
@@ -146,6 +150,16 @@ class AgentWorkload final : public Workload {
     Duration sent{};
   };
   using Known = std::map<std::string, Service>;
+
+  // The node at this address may have lost what it had acknowledged.
+  void LoseDisk(const std::string& host) {
+    for (auto& [name_space, services] : known_[host]) {
+      for (auto& [id, service] : services) {
+        ++service.changes;
+        service.port.reset();
+      }
+    }
+  }
 
   void Step(const env::Env& env, const env::Endpoint& server, env::Random& random) {
     http::Client client(env, server);

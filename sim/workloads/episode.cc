@@ -104,6 +104,14 @@ class ModelWorkload final : public Workload {
     });
   }
 
+  // The episode may have stored something on that node alone.
+  void FaultsChanged(const std::vector<const chaos::Injection*>& faults) override {
+    for (const chaos::Injection* fault : faults) {
+      if (fault->kind != chaos::Injection::Kind::kRollback || current_ == nullptr) continue;
+      current_->End("a node was rolled back");
+    }
+  }
+
   void Settle() override {
     host_.Kill();
     if (context_.may_be_ruined()) return;
@@ -128,7 +136,9 @@ class ModelWorkload final : public Workload {
  private:
   std::string RunEpisode(const env::Env& env, bool calm) {
     Episode episode(env, context_, files_, model_.oracle, ++episodes_, calm);
+    current_ = &episode;
     model_.run(episode, helper_.ip());
+    current_ = nullptr;
     judged_ += episode.judged();
     return episode.ended();
   }
@@ -139,6 +149,7 @@ class ModelWorkload final : public Workload {
   sim::Host& helper_;
   Files& files_ = *(context_.files ? context_.files : context_.files = std::make_shared<Files>());
   std::deque<Process> processes_;
+  Episode* current_ = nullptr;
   uint64_t episodes_ = 0, judged_ = 0;
 };
 
