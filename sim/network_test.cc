@@ -594,11 +594,8 @@ TEST_F(NetworkTest, ABlackHoleStallsAStreamFromItsFirstLargeSegment) {
     for (const char* text : {"small", "larger", "!"}) {
       EXPECT_TRUE(stream.Write(text, Instant::Never()).ok());
     }
-    EXPECT_TRUE(env.Sleep(10s).ok());
   });
-  world_.RunFor(2s);
-  net_.HealAll();
-  world_.RunFor(2s);
+  world_.RunFor(4s);
   EXPECT_EQ(received_, "small");
   net_.SetPacketMax(c_, s_, UINT32_MAX);
   world_.RunFor(1s);

@@ -204,6 +204,7 @@ class StartedCluster final : public Target {
     size_t disk_fault = 0;  // the latest one's position in the experiment
     Instant excused_until{};
     uintmax_t log_before_fill = 0;
+    uintmax_t log_before_copy = 0;
 
     // The directory that a rollback restores.
     std::string image() const { return data + ".image"; }
@@ -256,7 +257,14 @@ class StartedCluster final : public Target {
     return copied;
   }
 
-  absl::Status StartCopy(const Host& host) {
+  uintmax_t CopyLogSize(const Host& host) const {
+    std::error_code error;
+    const uintmax_t size = std::filesystem::file_size(LogOf(host.member->name + "-copy"), error);
+    return error ? 0 : size;
+  }
+
+  absl::Status StartCopy(Host& host) {
+    host.log_before_copy = CopyLogSize(host);
     const Member& original = *host.member;
     Member copy = original;
     copy.http.host = workloads::AddressOfCopy(original.http.host);
@@ -284,10 +292,10 @@ class StartedCluster final : public Target {
       effect.unit = "errors for lack of space";
       return host.fills++ == 0 ? Fill(host) : absl::OkStatus();
     }
+    if (kind == Kind::kClone) return StartCopy(host);
     if (!InjectedFromOutside(kind)) return absl::OkStatus();
     effect.unit = "running nodes hit";
     effect.count += host.process != nullptr ? 1 : 0;
-    if (kind == Kind::kClone) return StartCopy(host);
     if (kind == Kind::kPause) {
       ++host.pauses;
       if (host.process != nullptr) host.process->Signal(SIGSTOP);
@@ -311,6 +319,9 @@ class StartedCluster final : public Target {
     if (!InjectedFromOutside(kind)) return absl::OkStatus();
     if (kind == Kind::kClone) {
       copies_.erase(host.member->name);
+      // On a busy machine, a short fault can end before the process has done anything.
+      effect.unit = "copies started";
+      effect.count += CopyLogSize(host) > host.log_before_copy ? 1 : 0;
       return absl::OkStatus();
     }
     if (kind != Kind::kPause) {

@@ -78,6 +78,14 @@ class Started(ChaosTest):
         self.assertIn("has lost entries", logs)
         self.assert_nothing_is_left()
 
+    def test_a_copy_does_not_harm_its_original(self):
+        clone = fault("ProcessChaos", action="clone", duration="10s")
+        result = self.check(self.experiment(clone, duration="11s"), "pass")
+        self.assertIn("original-unharmed", result["checked"])
+        (log,) = self.results.glob("logs/n*-copy.log")
+        self.assertIn("storage recovered", log.read_text())
+        self.assert_nothing_is_left()
+
     def test_without_root(self):
         options = {}
         if os.geteuid() == 0:
