@@ -83,6 +83,24 @@ std::set<std::string> HurtBy(const Injection& injection, const Inventory& invent
   return {injection.targets.begin(), injection.targets.end()};
 }
 
+// Whether the injection clones or rolls back a server beside which a destroyed server may still be
+// a voter. That is a faulty peer (stale_servers.h) which the inventory does not show.
+bool IsStaleBesideLostVoter(const Injection& injection, const Inventory& inventory,
+                            const Experiment& experiment, const std::set<std::string>& wiped) {
+  using Kind = Injection::Kind;
+  if (injection.kind != Kind::kRollback && injection.kind != Kind::kClone) return false;
+  std::set<std::string> datacenters;
+  if (experiment.op.replace > 0) datacenters.insert(experiment.datacenters[0].name);
+  for (const Labels& node : experiment.StaticLabels()) {
+    const bool lost = node.at("component") == "server" && wiped.contains(node.at("node"));
+    if (lost) datacenters.insert(node.at("dc"));
+  }
+  return std::ranges::any_of(inventory, [&](const Node& node) {
+    return IsServer(node) && datacenters.contains(LabelOf(node, "dc")) &&
+           std::ranges::count(injection.targets, node.name) > 0;
+  });
+}
+
 std::vector<Fault> Strengthened(const Experiment& experiment, const env::Random& random,
                                 std::vector<std::map<std::string, std::string>>& drawn) {
   drawn.resize(experiment.faults.size());
@@ -372,6 +390,9 @@ std::string Director::Exceeds(const Injection& injection, const Inventory& inven
     return "too many faults at once";
   }
   if (TouchesProtected(radius.protect, injection, inventory)) return "would hit a protected node";
+  if (IsStaleBesideLostVoter(injection, inventory, experiment_, wiped_)) {
+    return "a destroyed server may still be a voter";
+  }
   if (std::string why = stale_.Forbids(injection, Running(), inventory); !why.empty()) return why;
   if (!radius.minority_only) return "";
   const Exposures exposures = ExposuresWith(injection, inventory);

@@ -82,6 +82,16 @@ TEST(StaleServers, TheRuleLastsUntilTheServerHasRejoined) {
   EXPECT_EQ(director.Advance(6s, inventory).at(0).kind, Injection::Kind::kKill);
 }
 
+TEST(StaleServers, ADestroyedServerIsAFaultyPeer) {
+  const std::string faults = RollBack("5s", "n2") + Clone("7s", "n2") + RollBack("9s", "a1");
+  Experiment replacing = Good(Unlimited(faults)).experiment;
+  replacing.op.replace = 1;
+  EXPECT_EQ(Begins(replacing), "5s skipped n2; 7s skipped n2; 9s rollback a1 for 1s; ");
+  Experiment wiping = Good(Unlimited(Restart("1s", "n1", ", wipe: true") + faults)).experiment;
+  wiping.blast_radius.damage_anywhere = true;
+  EXPECT_EQ(Begins(wiping), "1s wipe n1 for 1s; " + Begins(replacing));
+}
+
 TEST(StaleServers, NeedTwoPeers) {
   EXPECT_EQ(
       Begins(Good(Unlimited(Clone("1s", "n1") + RollBack("2s", "n1"), "servers: 2")).experiment),
