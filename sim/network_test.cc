@@ -590,7 +590,7 @@ TEST_F(DatagramTest, ACopySharesTheFaultsOfItsOriginalsLinks) {
 TEST_F(NetworkTest, ABlackHoleStallsAStreamFromItsFirstLargeSegment) {
   net_.options().short_segment_ppm = 0;
   net_.SetPacketMax(c_, s_, 5);
-  Talk([](env::Env& env, env::Stream& stream) {
+  Talk([](env::Env&, env::Stream& stream) {
     for (const char* text : {"small", "larger", "!"}) {
       EXPECT_TRUE(stream.Write(text, Instant::Never()).ok());
     }
