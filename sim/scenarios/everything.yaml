@@ -146,6 +146,11 @@ spec:
       swarm: {weight: 1}
       type: TimeChaos
       timeChaos: {mode: one, selector: {labelSelectors: {component: server}}, timeOffset: "-5s", duration: 5s}
+    - name: slow-disks
+      swarm: {weight: 1}
+      type: IOChaos
+      ioChaos: {action: latency, mode: all, selector: {labelSelectors: {component: server}}, methods: [fsync], delay: 1200ms, duration: 8s}
+      strength: {delay: 150ms-2400ms}
   safety:
     blastRadius: {perDatacenter: all, allowQuorumLoss: true, onExceed: skip}
   liveness: {within: 60s}
