@@ -151,6 +151,11 @@ spec:
       type: IOChaos
       ioChaos: {action: latency, mode: all, selector: {labelSelectors: {component: server}}, methods: [fsync], delay: 1200ms, duration: 8s}
       strength: {delay: 150ms-2400ms}
+    - name: black-hole
+      swarm: {weight: 1}
+      type: NetworkChaos
+      networkChaos: {action: black-hole, mode: one, selector: {}, direction: both, duration: 5s}
+      mtu: 300
   safety:
     blastRadius: {perDatacenter: all, allowQuorumLoss: true, onExceed: skip}
   liveness: {within: 60s}
