@@ -156,6 +156,10 @@ spec:
       type: NetworkChaos
       networkChaos: {action: black-hole, mode: one, selector: {}, direction: both, duration: 5s}
       mtu: 300
+    - name: clone
+      swarm: {weight: 2}
+      type: ProcessChaos
+      processChaos: {action: clone, mode: one, selector: {}, duration: 8s}
   safety:
     blastRadius: {perDatacenter: all, allowQuorumLoss: true, onExceed: skip}
   liveness: {within: 60s}
