@@ -160,6 +160,12 @@ spec:
       swarm: {weight: 2}
       type: ProcessChaos
       processChaos: {action: clone, mode: one, selector: {}, duration: 8s}
+    - name: roll-back
+      swarm: {weight: 2}
+      type: PodChaos
+      podChaos: {action: pod-kill, mode: one, selector: {}}
+      restart: {after: 0s-2s, rollback: 3s}
+      strength: {rollback: 200ms-10s}
   safety:
     blastRadius: {perDatacenter: all, allowQuorumLoss: true, onExceed: skip}
   liveness: {within: 60s}
