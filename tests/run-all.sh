@@ -14,7 +14,7 @@
 set -u
 cd "$(dirname "$0")/.." || exit 1
 quick="lint ui unit seeds planted corpora smoke"
-full="$quick timing determinism search mutants cluster browser netem conformance clients sdk operator upgrades packages soak fuzz asan tsan"
+full="$quick timing determinism search mutants cluster browser netem conformance clients holders sdk operator upgrades packages soak fuzz asan tsan"
 simulated="search determinism mutants"  # these use the CPU time that the process tests leave idle
 alone="timing fuzz asan tsan"           # these run against the clock, so nothing runs beside them
 PATH=$PWD/build/tools/bin:$PATH:/usr/sbin:/sbin
@@ -199,6 +199,11 @@ phase_conformance() {
 phase_clients() {
   must .ci/install-tools clients
   KONSUL_PROMETHEUS=$(command -v upstream-prometheus) labelled clients
+}
+
+phase_holders() {
+  must .ci/install-tools holders
+  labelled holders
 }
 
 phase_sdk() {
