@@ -9,6 +9,8 @@ from harness import Cluster, quietly
 from holders import OBSERVATION, HolderTest, main
 
 SLOW_SYNCS = {"Kind": "disk-latency", "Lease": "120s", "Methods": ["fsync"], "Delay": "1200ms"}
+# Each start of a copy races with the leader's reconciliation of the catalog, so one start proves little.
+RESTARTS = 10
 
 
 class Disturbances(HolderTest):
@@ -37,34 +39,45 @@ class Disturbances(HolderTest):
         self.assert_uninterrupted()
         self.assertGreater(min(slow_syncs), 5)
 
-    def clone(self, original, addresses):
-        """Runs a copy in another zone and shuts it down. `addresses()` must keep naming the original."""
-        copy = self.node(original.name, self.zone(4), 1, *["-server"] * original.is_server)
+    def copy_of(self, original, name, zone, number):
+        copy = self.node(name, zone, number, *["-server"] * original.is_server)
         original.signal(signal.SIGSTOP)
         shutil.copytree(original.data, copy.data)
         original.signal(signal.SIGCONT)
-        self.start(copy)
-        seen = set()
+        return self.start(copy)
 
-        def observe():
-            end = time.monotonic() + OBSERVATION
+    def clone(self, original, names, addresses):
+        """Runs a copy under each name until it leaves. `addresses()` must name only the original."""
+        zone, seen = self.zone(4), set()
+
+        def observe(seconds):
+            end = time.monotonic() + seconds
             while time.monotonic() < end:
                 seen.add(quietly(addresses))
                 time.sleep(0.2)
-        observe()
-        copy.stop()
-        observe()
+        copies = [self.copy_of(original, name, zone, number) for number, name in enumerate(names, 1)]
+        for _ in range(RESTARTS):
+            observe(1.5)
+            for copy in copies:
+                copy.kill()
+                self.start(copy)
+        observe(15)
+        for copy in copies:
+            quietly(lambda copy=copy: copy.api.request("PUT", "/v1/agent/leave"))
+            copy.stop()
+        observe(OBSERVATION)
         self.assert_uninterrupted()
         self.assertEqual(seen - {None}, {(original.host,)})
-        self.assertIn(original.host, copy.log(), "the copy never learnt of its original")
+        for copy in copies:
+            self.assertIn(original.host, copy.log(), "the copy never reached the cluster")
 
     def test_cloned_server(self):
-        self.clone(self.server, lambda: tuple(
+        self.clone(self.server, [self.server.name], lambda: tuple(
             peer["Address"].split(":")[0] for peer in self.leader.api.configuration()
             if peer["Node"] == self.server.name and peer["Voter"]))
 
     def test_cloned_agent(self):
-        self.clone(self.agent, lambda: tuple(
+        self.clone(self.agent, [self.agent.name, "renamed"], lambda: tuple(
             one["Node"]["Address"] for one in
             self.leader.api.request("GET", "/v1/health/service/vault-1?passing&tag=active").json()))
 

@@ -1,9 +1,7 @@
 """A holder whose zone is cut off stops before its successor starts, at Konsul's default timing."""
 
-import contextlib
 import time
 
-from harness import wait_until
 from holders import HolderTest, main
 
 TAKEOVER = 90
@@ -12,13 +10,15 @@ AFTER_HEALING = 15
 
 
 class Partitions(HolderTest):
+    def not_replaced(self):
+        return [holder.name for holder, standby in self.contests
+                if holder.is_acting() or not standby.is_acting()]
+
     def partition(self, zone):
         zone.cut()
-        with contextlib.suppress(AssertionError):  # The verdict names each contender that is late.
-            wait_until("new holders", lambda: time.sleep(0.5) or all(
-                standby.is_acting() and not holder.is_acting() for holder, standby in self.contests), TAKEOVER)
-        late = [holder.name for holder, standby in self.contests
-                if holder.is_acting() or not standby.is_acting()]
+        deadline = time.monotonic() + TAKEOVER
+        while (late := self.not_replaced()) and time.monotonic() < deadline:
+            time.sleep(0.5)
         zone.heal()
         time.sleep(AFTER_HEALING)
         self.assert_taken_over()

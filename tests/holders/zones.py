@@ -46,8 +46,8 @@ class Zone:
         ip(f"netns add {self.name}", f"link add name {self.name} type veth peer name eth0 netns {self.name}",
            f"addr add {self.subnet}.254/24 dev {self.name}", f"link set {self.name} up",
            f"rule add pref 1 iif lo to {self.subnet}.0/24 lookup main")
-        ip("link set lo up", "link set eth0 up", f"route add 10.9.0.0/16 via {self.subnet}.254 dev eth0 onlink",
-           options=["-netns", self.name])
+        ip("link set lo up", "link set eth0 up",
+           f"route add 10.9.0.0/16 via {self.subnet}.254 dev eth0 onlink", options=["-netns", self.name])
 
     def address(self, number):
         ip(f"addr add {self.subnet}.{number}/24 dev eth0", options=["-netns", self.name])
@@ -83,4 +83,5 @@ class Zone:
         wait_until(f"the processes of {self.name} to end", is_empty)
         if self.is_cut:
             self.heal()
-        ip(f"rule delete pref 1 to {self.subnet}.0/24", f"link delete {self.name}", f"netns delete {self.name}")
+        ip(f"rule delete pref 1 to {self.subnet}.0/24", f"link delete {self.name}",
+           f"netns delete {self.name}")
