@@ -2,10 +2,9 @@
 
 import json
 import shutil
-import signal
 import time
 
-from harness import Cluster, quietly
+from harness import Cluster, quietly, wait_until
 from holders import OBSERVATION, HolderTest, main
 
 SLOW_SYNCS = {"Kind": "disk-latency", "Lease": "120s", "Methods": ["fsync"], "Delay": "1200ms"}
@@ -41,10 +40,18 @@ class Disturbances(HolderTest):
 
     def copy_of(self, original, name, zone, number):
         copy = self.node(name, zone, number, *["-server"] * original.is_server)
-        original.signal(signal.SIGSTOP)
-        shutil.copytree(original.data, copy.data)
-        original.signal(signal.SIGCONT)
-        return self.start(copy)
+        # The original keeps running: on a busy machine, a pause could outlast its sessions.
+        wait_until("a copy of the data directory",
+                   lambda: shutil.copytree(original.data, copy.data, dirs_exist_ok=True))
+        self.start_copy(copy, original)
+        return copy
+
+    def start_copy(self, copy, original):
+        known = len(copy.log()) if copy.process else 0
+        self.start(copy)
+        wait_until(f"the copy at {copy.host} to learn of its original",
+                   lambda: not copy.alive() or original.host in copy.log()[known:])
+        self.assertIsNone(copy.process.poll(), f"the copy at {copy.host} exited")
 
     def clone(self, original, names, addresses):
         """Runs a copy under each name until it leaves. `addresses()` must name only the original."""
@@ -57,10 +64,10 @@ class Disturbances(HolderTest):
                 time.sleep(0.2)
         copies = [self.copy_of(original, name, zone, number) for number, name in enumerate(names, 1)]
         for _ in range(RESTARTS):
-            observe(1.5)
+            observe(1)
             for copy in copies:
                 copy.kill()
-                self.start(copy)
+                self.start_copy(copy, original)
         observe(15)
         for copy in copies:
             quietly(lambda copy=copy: copy.api.request("PUT", "/v1/agent/leave"))
@@ -68,8 +75,6 @@ class Disturbances(HolderTest):
         observe(OBSERVATION)
         self.assert_uninterrupted()
         self.assertEqual(seen - {None}, {(original.host,)})
-        for copy in copies:
-            self.assertIn(original.host, copy.log(), "the copy never reached the cluster")
 
     def test_cloned_server(self):
         self.clone(self.server, [self.server.name], lambda: tuple(
