@@ -48,6 +48,7 @@ class QuorumStream final : public http::BodyStream {
 Quorum::Quorum(Node& node, Duration election_timeout, std::function<server::Contact()> contact)
     : node_(node),
       silence_max_(std::max(kQuorumSilenceMin, kElectionTimeoutsMax * election_timeout)),
+      lag_max_(std::max(kStateLagMax, silence_max_)),
       contact_(std::move(contact)),
       started_(node.env.clock.Now()),
       last_cut_off_(started_),
@@ -75,7 +76,7 @@ Duration Quorum::Lag() const {
 
 absl::Status Quorum::Measure() const {
   if (Silence() > silence_max_) return absl::UnavailableError("No cluster leader");
-  if (Lag() <= std::max(kStateLagMax, silence_max_)) return absl::OkStatus();
+  if (Lag() <= lag_max_) return absl::OkStatus();
   return absl::UnavailableError(
       "Not ready to serve reads: this server is too far behind the cluster; ask another");
 }
@@ -91,7 +92,8 @@ absl::StatusOr<server::ReadPoint> Quorum::Barrier(server::Consistency consistenc
   while (true) {
     KONSUL_RETURN_IF_ERROR(Check());
     // The earliest time at which the quorum can count as lost.
-    const Duration left = std::max(silence_max_ - Silence(), Duration::zero()) +
+    const Duration slack = std::min(silence_max_ - Silence(), lag_max_ - Lag());
+    const Duration left = std::max(slack, Duration::zero()) +
                           std::max(kQuorumFailuresMax - failures_, 1) * kQuorumInterval;
     const Instant end = std::min(deadline, node_.env.After(left));
     absl::StatusOr<server::ReadPoint> point = node_.consensus.ReadBarrier(consistency, end);

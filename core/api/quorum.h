@@ -49,6 +49,7 @@ class Quorum final : public Runtime {
 
   Node& node_;
   const Duration silence_max_;
+  const Duration lag_max_;
   const std::function<server::Contact()> contact_;
   const Instant started_;
   Instant last_cut_off_;  // lag counts only from then
