@@ -236,8 +236,9 @@ std::string ServerImpl::WhyNoLeader() const {
                         ". Check the network, or start them with their data. If they are lost "
                         "for good, see `konsul recover -h` or write raft/peers.json");
   }
-  return "a majority of the voters is connected, but elections fail. Check their logs for full or "
-         "stalled disks, and the network between them; on slow machines raise -raft-multiplier";
+  return "a majority of the voters is connected, but elections fail. Check their logs for full, "
+         "stalled or rolled back disks, and the network between them; on slow machines raise "
+         "-raft-multiplier";
 }
 
 bool ServerImpl::MissesMembers() const {
