@@ -9,7 +9,9 @@ the result protect nothing. The file holds:
     client/        the directory of its client agent
     backup.snap    an archive of the state in that snapshot
     data.json, client.json, backup.json   the release's responses for each, by path
-    release.json   the date, the feature level, the tables, the gossip keys and a browser login
+    dated.json     the responses for data/ that hold only at the time of the recording
+    encrypted/     a key, a small data/ and backup.snap that are encrypted with it, and their responses
+    release.json   that time, the feature level, the tables, the gossip keys and a browser login
 """
 
 import base64
@@ -22,11 +24,12 @@ import re
 import resource
 import sys
 import tarfile
+import time
 
 from acl_support import Client, base64url
 from federated import REPLICATION, Datacenter
 from harness import BIN, Cluster, ClusterTest, Server, wait_until
-from release_data import CENTURY, Data, filled_tables, responses
+from release_data import CENTURY, Data, filled_tables, register, responses
 from secured import Authority, configure, read, run
 from test_released import RELEASED, SERVER_SETTINGS, management_client
 
@@ -50,18 +53,23 @@ class CenturyAuthority(Authority):
 
 
 class Recorder(ClusterTest):
-    def node(self, name: str, token: str, **settings: object) -> Server:
+    def node(self, name: str, *flags: str, **settings: object) -> Server:
         host, home = f"{SUBNET}.{1 + len(self._servers)}", f"{self.directory}/{len(self._servers)}"
         node = self.adopt(Server(name, host, home, [
-            f"-node={name}", f"-bind={host}", f"-client={host}", f"-data-dir={home}/data",
-            f"-join-token={token}"]))
+            f"-node={name}", f"-bind={host}", f"-client={host}", f"-data-dir={home}/data", *flags]))
         return configure(node, **settings).start()
 
-    def datacenter(self, name: str, authority: CenturyAuthority, **settings: object) -> Datacenter:
+    def plain_cluster(self, *flags: str) -> Client:
+        """One server without TLS or ACLs."""
+        server = self.node("n1", "-server", "-bootstrap-expect=1", *flags)
+        wait_until("the feature level", lambda: server.api.metrics().get("konsul_feature_level"))
+        return Client(server)
+
+    def datacenter(self, name: str, token: str, **settings: object) -> Datacenter:
         servers = Cluster(self.directory, 0)
-        servers.servers = [self.node("n1", authority.join_token(name), **SERVER_SETTINGS, **settings)]
+        servers.servers = [self.node("n1", f"-datacenter={name}", f"-join-token={token}", **settings)]
         server = servers.wait_for_leader()
-        return Datacenter(name, servers, management_client(server).secret)
+        return Datacenter(name, servers, wait_until("its token", lambda: management_client(server)).secret)
 
     def interrupt_a_restore(self, datacenter: Datacenter) -> None:
         """Leaves staged chunks: the log reaches a file size limit before the restore's last step."""
@@ -86,6 +94,36 @@ class Recorder(ClusterTest):
         one.wait_for_stream(f"kv:{prefix}")
         wait_until("the conflict", lambda: f"{prefix}contested" in [each["Key"] for each in one.conflicts()])
 
+    def peer(self, one: Datacenter, name: str, dials: bool) -> list[str]:
+        """Imports a service from a new cluster, which then stops. Returns the paths that read both."""
+        other = self.plain_cluster()
+        register(other, "imported", Port=80)
+        other.put("/v1/config", {"Kind": "exported-services", "Name": "default",
+                                 "Services": [{"Name": "imported", "Consumers": [{"Peer": name}]}]})
+        acceptor, dialer = (other, one) if dials else (one, other)
+        peering = {"PeerName": name, "Meta": {"env": "test"}}
+        dialer.call("POST", "/v1/peering/establish",
+                    {**peering, **acceptor.call("POST", "/v1/peering/token", peering)})
+        imported = f"/v1/health/service/imported?peer={name}"
+        wait_until("the import", lambda: one.get(imported))
+        other.node.kill()
+        return [f"/v1/peering/{name}", imported]
+
+    def encrypt(self, level: int) -> pathlib.Path:
+        """Returns a directory with the content of encrypted/."""
+        key = pathlib.Path(self.directory, "key")
+        key.write_text(run(f"{BIN}/konsulctl", "keygen", cwd=self.directory))
+        client = self.plain_cluster(f"-encryption-key-file={key}")
+        home, data = pathlib.Path(client.node.directory), Data(client, level)
+        paths = [*data.catalog(client, "first")[0], *data.keys(client, "first")[0]]
+        client.ctl("snapshot", "save", f"-encryption-key-file={key}", "backup.snap").check_returncode()
+        (home / "backup.json").write_text(json.dumps(responses(client, paths), indent=1))
+        client.put("/v1/kv/first/logged", "after the snapshot")
+        (home / "data.json").write_text(json.dumps(responses(client, paths), indent=1))
+        self.assertEqual(client.node.stop(), 0)
+        key.rename(home / "key")
+        return home
+
     def register_locally(self, client: Client) -> None:
         for namespace in ("default", "first"):
             client.put(f"/v1/agent/service/register?ns={namespace}", {
@@ -98,20 +136,23 @@ class Recorder(ClusterTest):
                                                    'node_prefix "" { policy = "read" }')["SecretID"])
 
     def record(self, commit: str) -> None:
-        authority = CenturyAuthority(self.directory)
-        one = self.datacenter("dc1", authority)
-        level = wait_until("the feature level", lambda: one.metric("konsul_feature_level"))
+        one = self.datacenter("dc1", CenturyAuthority(self.directory).join_token("dc1"), **SERVER_SETTINGS)
+        level = int(wait_until("the feature level", lambda: one.metric("konsul_feature_level")))
         self.interrupt_a_restore(one)
-        two = self.datacenter("dc2", authority, retry_join_wan=[one.node.host])
+        two = self.datacenter("dc2", wait_until(
+            "a federation token", lambda: one.put("/v1/operator/federation/token", {}))["Token"])
         two.wait_for_stream("acl")
-        agent = self.node("a100", f"{one.node.data}/secure/agent-join.token", leave_on_terminate=False)
+        agent = self.node("a100", f"-join-token={one.node.data}/secure/agent-join.token",
+                          leave_on_terminate=False)
         wait_until("the agent to join", lambda: one.get("/v1/catalog/node/a100"))
-        home, data = pathlib.Path(one.node.directory), Data(one)
+        home, data = pathlib.Path(one.node.directory), Data(one, level)
         files = {}
 
         data.fill("first")
         self.share(one, two, "first-shared/")
         data.restored.append("/v1/kv/first-shared/?recurse")
+        data.kept += [*self.peer(one, "first", dials=False), "/v1/operator/credentials"]
+        data.restored.append("/v1/peerings")
         one.ctl("snapshot", "save", "backup.snap").check_returncode()
         files["backup.json"] = responses(one, data.restored)
         source = run("git", "show", f"{commit}:core/state/table_info.h", cwd=RELEASED)
@@ -120,6 +161,7 @@ class Recorder(ClusterTest):
 
         data.fill("second")
         self.share(one, two, "second-shared/")
+        data.kept += self.peer(one, "second", dials=True)
         one.call("POST", "/v1/operator/keyring", {"Key": base64.b64encode(bytes(range(1, 33))).decode()})
         for client in (one, one.via(agent)):
             self.register_locally(client)
@@ -130,14 +172,17 @@ class Recorder(ClusterTest):
         federation = [f"{REPLICATION}{path}" for path in ("?", "/kv", "/roots", "/conflicts")]
         files["data.json"] = responses(one, [*data.restored, *data.kept, *federation, *LOCAL,
                                              "/v1/kv/second-shared/?recurse"])
+        files["dated.json"], now = responses(one, data.dated), time.time()
         self.assertEqual(one.node.stop(), 0)
         # The catalog misses this status, so only the agent's `ttl` file has it.
         one.via(agent).put("/v1/agent/check/warn/service:local?note=unsynced")
         files["client.json"] = responses(one.via(agent), LOCAL)
         self.assertEqual(agent.stop(), 0)
         files["release.json"] = {
-            "Date": str(datetime.datetime.now(datetime.UTC).date()), "Level": int(level), "Tables": tables,
-            "Callback": data.callback, "UserSecret": data.user_token["SecretID"], "GossipKeys": keys}
+            "Date": str(datetime.datetime.now(datetime.UTC).date()), "Time": now, "Level": level,
+            "Tables": tables, "Callback": data.callback, "UserSecret": data.user_token["SecretID"],
+            "GossipKeys": keys}
+        encrypted = self.encrypt(level)
 
         with tarfile.open(RELEASED / f"{commit}.tar.xz", "w:xz") as archive:
             archive.add(agent.data, "client")
@@ -145,6 +190,8 @@ class Recorder(ClusterTest):
                 (home / name).write_text(json.dumps(content, indent=1))
             for name in ("data", "backup.snap", *files):
                 archive.add(home / name, name)
+            for name in ("key", "data", "backup.snap", "data.json", "backup.json"):
+                archive.add(encrypted / name, f"encrypted/{name}")
 
 
 if __name__ == "__main__":

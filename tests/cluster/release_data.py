@@ -1,22 +1,26 @@
 """Data of every feature, and the requests that read it back, for the upgrade tests.
 
 Nothing here expires within a century, except KV history and usage, which are kept for ten years at most.
+Silences and revisions stay stored, but the API hides them after a year and after 30 days (`Data.dated`).
 """
 
 import datetime
 import json
 import unittest
 import urllib.parse
+import uuid
 from collections.abc import Iterable, Set
 from typing import Any
 
 from acl_support import Client, rules
-from entry_support import write_samples
+from entry_support import entry, write_samples
 from harness import wait_until
 from mock_oauth import CLIENT, SECRET, Provider, query_of
 from test_acl_login import Key
 
 CENTURY, DECADE = "876000h", "87600h"
+# The feature level of 1.0.0, which added the tables from 55 on.
+LEVEL_1_0 = 9
 PORT = {"type": "object", "properties": {"port": {"type": "integer"}}}
 # KV history and usage, which servers evict after DECADE.
 DECADE_PATHS, DECADE_TABLES = ("/v1/history/", "/v1/usage?"), {"KVVersion", "KVVersionKey", "Usage"}
@@ -30,15 +34,24 @@ VOLATILE = {
     "/v1/quota": {"Server", "Use", "Refused"},
     "/v1/query/": {"Index", "LastContact", "KnownLeader", "ConsistencyLevel"},
     "/v1/operator/replication?": {"State", "LagMillis", "LastSuccess", "LastError", "Verified"},
+    "/v1/timeline/": {"Failure", "Causes", "Summary", "Detail", "Hint"},
+    "/v1/config-history/": {"Summary", "Detail"},
+    "/v1/alerts": {"Summary"},
+    "/v1/peering/": {"State", "Error", "StreamStatus", "ModifyIndex"},
+    # A restore removes the imports, which include the last two.
+    "/v1/peerings": {"State", "Error", "StreamStatus", "ModifyIndex", "PeerCAPems", "Remote"},
+    "/v1/operator/credentials": {"WaitingFor"},
 }
 
 
 class Data:
     """Writes through a management client. `restored` and `kept` collect the paths that read the data:
-    a restore brings back the former, and only the data directory has the latter."""
+    a restore brings back the former, and only the data directory has the latter. The data directory also
+    has `dated`, whose responses depend on the wall clock. `level` is the cluster's feature level."""
 
-    def __init__(self, client: Client) -> None:
-        self.client = client
+    def __init__(self, client: Client, level: int) -> None:
+        self.client, self.level = client, level
+        self.dated: list[str] = []
         self.restored: list[str] = []
         self.kept: list[str] = []
 
@@ -47,14 +60,19 @@ class Data:
         self.client.put("/v1/namespace", {
             "Name": part, "Meta": {"a": "b"}, "Quota": {"Keys": 1000, "Sessions": 10, "Watches": 100}})
         self.restored += ["/v1/namespaces", f"/v1/quota?ns={part}"]
+        scoped = [self.catalog, self.keys, self.acls]
+        shared = [self.cluster, self.login, self.mesh, self.metering]
+        if self.level >= LEVEL_1_0:
+            scoped += [self.deployments, self.alert_rules, self.anomalies, self.remediation, self.edge]
+            shared += [self.alerts, self.gateways, self.receipt]
         for namespace in ("default", part):
             client = Client(self.client.node, self.client.secret)
             client.headers["X-Consul-Namespace"] = namespace
-            for write in (self.catalog, self.keys, self.acls):
+            for write in scoped:
                 restored, kept = write(client, part)
                 self.restored += [f"{path}{'&' if '?' in path else '?'}ns={namespace}" for path in restored]
                 self.kept += [f"{path}{'&' if '?' in path else '?'}ns={namespace}" for path in kept]
-        for write in (self.cluster, self.login, self.mesh, self.metering):
+        for write in shared:
             restored, kept = write(self.client, part)
             self.restored += restored
             self.kept += kept
@@ -165,6 +183,128 @@ class Data:
         wait_until("the usage to be stored", lambda: client.get(usage)["Total"]["Writes"])
         client.put("/v1/usage/settings", {"FlushInterval": "1h"})
         return ["/v1/usage/settings", "/v1/usage/budgets", usage], []
+
+    def deployments(self, client: Client, part: str) -> tuple[list[str], list[str]]:
+        """Revisions of a service and of a config entry, and the fields that 1.0.0 added to older tables."""
+        name, namespace = f"{part}-shop", client.headers["X-Consul-Namespace"]
+        for version in (1, 2):
+            register(client, name, Meta={"version": str(version)}, Ports=[
+                {"Name": "http", "Port": 80, "Default": True}, {"Name": "admin", "Port": 90}])
+            client.put("/v1/config", entry("service-defaults", name, Protocol="http", RateLimits={
+                "InstanceLevel": {"RequestsPerSecond": version}}))
+        client.put("/v1/config", entry("catalog-entry", name, Owner="team"))
+        client.call("POST", "/v1/query", {
+            "Name": name, "Service": {"Service": name, "Failover": {"CriticalAsLastResort": True}}})
+        client.put(f"/v1/schema?prefix={name}/",
+                   {"$schema": "http://json-schema.org/draft-04/schema#", **PORT})
+        accessor = client.put("/v1/acl/token", {"AccessorID": str(uuid.uuid4()).upper()})["AccessorID"]
+        self.dated += [f"/v1/timeline/{name}?kind=deployment&ns={namespace}",
+                       f"/v1/config-history/service-defaults/{name}?ns={namespace}"]
+        return ([f"/v1/catalog/service/{name}", f"/v1/config/service-defaults/{name}",
+                 f"/v1/config/catalog-entry/{name}", f"/v1/acl/token/{accessor}"], [])
+
+    def alert_rules(self, client: Client, part: str) -> tuple[list[str], list[str]]:
+        client.put(f"/v1/alert/rule/{part}", {
+            "Type": "flapping", "Service": "pg", "Threshold": 9, "Severity": "warning", "Description": "a"})
+        client.put(f"/v1/alert/silence/{part}", {"Rule": part, "Comment": "planned", "Duration": "8760h"})
+        self.dated.append(f"/v1/alert/silences?ns={client.headers['X-Consul-Namespace']}")
+        return [f"/v1/alert/rule/{part}"], []
+
+    def anomalies(self, client: Client, part: str) -> tuple[list[str], list[str]]:
+        """The service is deregistered again, so that later servers add no samples to its series."""
+        name = f"{part}-watched"
+        history = f"/v1/anomaly/history/{name}?metric=healthy"
+        register(client, name)
+        client.put(f"/v1/anomaly/watch/{part}", {"Service": name, "Interval": "1h", "MaxReplicas": 9})
+        wait_until("a sample", lambda: client.get(history)["Recent"]["Values"])
+        client.put("/v1/catalog/deregister", {"Node": "store", "ServiceID": name})
+        return [f"/v1/anomaly/watch/{part}"], [history]
+
+    def remediation(self, client: Client, part: str) -> tuple[list[str], list[str]]:
+        steps = [{"Action": "approval"}, {"Action": "verify", "For": "20s"}]
+        client.put(f"/v1/remediation/policy/{part}", {"Service": "pg", "Steps": steps, "Cooldown": "20m"})
+        plan = {"Service": "pg", "Steps": steps}
+        trigger = client.put("/v1/remediation/preview", plan)["Trigger"]
+        number = client.put("/v1/remediation/start", {**plan, "Trigger": trigger})["ID"]
+        run = f"/v1/remediation/run/{number}"
+        wait_until("the run to wait", lambda: client.get(run)["Status"] == "waiting")
+        client.put(f"/v1/remediation/cancel/{number}")
+        wait_until("the run to stop", lambda: client.get(run)["Status"] == "stopped")
+        return [f"/v1/remediation/policy/{part}", run], []
+
+    def edge(self, client: Client, part: str) -> tuple[list[str], list[str]]:
+        """An edge node that has never connected. Only such a node would fetch the firmware."""
+        client.put(f"/v1/edge/node/{part}", {"Prefixes": [f"{part}/"], "SharedPrefixes": [f"{part}-edge/"],
+                                             "Services": ["pg"], "Meta": {"city": "Oslo"}})
+        client.call("POST", f"/v1/edge/node-token/{part}", {"Servers": ["https://konsul.invalid:8501"]})
+        client.put(f"/v1/kv/{part}-edge/stamped", "x")
+        client.put(f"/v1/edge/type/{part}", {"Publish": ["readings/{device}"], "Subscribe": ["orders/#"]})
+        client.put(f"/v1/edge/device/{part}.s1", {"Type": part, "Desired": {"interval": 60}})
+        for token in (f"type-token/{part}", f"device-token/{part}.s1"):
+            client.call("POST", f"/v1/edge/{token}")
+        rollout, instances = f"/v1/edge/rollout/{part}", f"/v1/catalog/service/device-{part}"
+        client.put(rollout, {"Version": "1.1", "URL": "https://firmware.invalid/1.1", "SHA256": "ab" * 32})
+        wait_until("the device's instance", lambda: client.get(instances))
+        return ["/v1/edge/nodes", "/v1/edge/types", "/v1/edge/devices", rollout, instances], []
+
+    def alerts(self, client: Client, part: str) -> tuple[list[str], list[str]]:
+        """One alert that keeps firing, in a namespace that gets no others. The destinations name the
+        server itself, and cover no service in the end, so that no later server sends them a request."""
+        namespace = f"{part}-alerting"
+        watch = f"/v1/anomaly/watch/load?ns={namespace}"
+
+        def cover(kind: str, service: str) -> None:
+            client.put(f"/v1/alert/destination/{part}-{kind}", {
+                "Type": kind, "URL": f"http://{client.node.http_address()}/v1/none", "Secret": "A" * 32,
+                "Namespaces": [namespace], "Services": [service]})
+
+        client.put("/v1/namespace", {"Name": namespace})
+        cover("prometheus", "lonely")
+        client.put(watch, {"Service": "lonely", "Source": f"{part}-prometheus", "Query": "up",
+                           "Interval": "1h", "PerInstance": 5})
+        for kind in ("prometheus", "webhook"):
+            cover(kind, "unused")
+        register(client, "lonely", f"?ns={namespace}")
+        client.put(f"/v1/alert/rule/pair?ns={namespace}",
+                   {"Type": "healthy-instances", "Threshold": 2, "For": "0s"})
+        wait_until("the alert", lambda: client.get(f"/v1/alerts?ns={namespace}"))
+        return ["/v1/alert/destinations", watch], [f"/v1/alerts?ns={namespace}"]
+
+    def gateways(self, client: Client, part: str) -> tuple[list[str], list[str]]:
+        """The kinds of config entries that 1.0.0 added, which `mesh` reads, and a virtual address."""
+        for each in (
+                entry("jwt-provider", part, JSONWebKeySet={"Local": {"Filename": "/keys.json"}}),
+                entry("api-gateway", part, Listeners=[{"Name": "web", "Port": 80, "Protocol": "http"},
+                                                      {"Name": "sql", "Port": 81, "Protocol": "tcp"}]),
+                entry("http-route", part, Parents=[{"Name": part, "SectionName": "web"}],
+                      Rules=[{"Services": [{"Name": "web"}]}]),
+                entry("tcp-route", part, Parents=[{"Name": part, "SectionName": "sql"}],
+                      Services=[{"Name": "pg"}]),
+                entry("exported-services", "default",
+                      Services=[{"Name": "pg", "Consumers": [{"Peer": part}]}]),
+                entry("scorecard", part,
+                      Rules=[{"Name": "owned", "Expression": 'Owner != ""', "Fix": "Own it"}]),
+                entry("service-intentions", f"{part}-shop", JWT={"Providers": [{"Name": part}]}, Sources=[
+                    {"Name": "pg", "Namespace": part, "Action": "allow"},
+                    {"Name": "pg", "Peer": part, "Action": "deny"}])):
+            client.put("/v1/config", each)
+        client.get("/v1/mesh/virtual-address/pg")
+        return ["/v1/mesh/virtual-address/pg"], []
+
+    def receipt(self, client: Client, part: str) -> tuple[list[str], list[str]]:
+        assert create_once(client, part)
+        return [f"/v1/kv/{part}-once"], []
+
+
+def register(client: Client, service: str, query: str = "", **fields: object) -> None:
+    client.put(f"/v1/catalog/register{query}", {
+        "Node": "store", "Address": "192.0.2.1", "SkipNodeUpdate": True,
+        "Service": {"Service": service, **fields}})
+
+
+def create_once(client: Client, part: str) -> bool:
+    """True for the first request, and for later ones only while the servers have its receipt."""
+    return client.request("PUT", f"/v1/kv/{part}-once?cas=0", "x", **{"Idempotency-Key": part}).json()
 
 
 def without(value: Any, keys: Set[str]) -> Any:

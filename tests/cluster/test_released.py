@@ -9,12 +9,23 @@ import json
 import pathlib
 import shutil
 import tarfile
+import time
 import unittest
 from collections.abc import Set
 
 from acl_support import AclTest, Client, resolve
+from encrypted import MAGIC
 from harness import Server, wait_until
-from release_data import DECADE_PATHS, DECADE_TABLES, INDEXES, assert_responses, filled_tables, without
+from release_data import (
+    DECADE_PATHS,
+    DECADE_TABLES,
+    INDEXES,
+    LEVEL_1_0,
+    assert_responses,
+    create_once,
+    filled_tables,
+    without,
+)
 from secured import configure, read
 
 RELEASED = pathlib.Path(__file__).with_name("released")
@@ -81,6 +92,13 @@ class Released(AclTest):
         replayed = Client(server).request("POST", "/v1/acl/oidc/callback", self.release["Callback"])
         self.assertRegex(replayed.body.decode(), "login state has (been used|expired)")
 
+    def assert_dated_responses(self, root: Client) -> None:
+        """Sets the server's wall clock back to the recording, when nothing was too old to be shown."""
+        fault, age = "/v1/agent/chaos/faults/recording", time.time() - self.release["Time"]
+        root.put(fault, {"Kind": "clock", "Offset": f"{-age:.0f}s", "Lease": "1m"})
+        self.check(root, "dated.json")
+        root.call("DELETE", fault)
+
     def assert_client_agent_rejoins(self, root: Client) -> None:
         home = self.home / "a100"
         host = root.node.host.rpartition(".")[0] + ".100"
@@ -103,13 +121,16 @@ class Released(AclTest):
         self.assertEqual(filled_tables(root, "backup.snap"), set(self.release["Tables"]))
         retained = set(self.release["Tables"]) - (DECADE_TABLES if self.is_a_decade_old() else set())
         for stage in ("migrated", "reopened"):
-            self.start_single(server)
+            self.start_single(server, ["-enable-chaos"])
             self.check(root, "data.json")
             self.assertGreaterEqual(level_of(root), self.release["Level"])
             self.assert_enforced(root, "second")
             self.assert_login_is_kept(server)
             self.succeeds(root, "snapshot", "save", "new.snap")
             self.assertEqual(retained - filled_tables(root, "new.snap"), set())
+            if self.release["Level"] >= LEVEL_1_0:
+                self.assertEqual([create_once(root, part) for part in ("first", "second")], [True, True])
+                self.assert_dated_responses(root)
             if stage == "migrated":
                 self.assertEqual(server.stop(), 0)
         if not self.is_a_decade_old():  # then the stored auto_encrypt CA has expired
@@ -129,6 +150,22 @@ class Released(AclTest):
             self.assert_enforced(self.root, "first")
             backup.write_bytes(self.root.request("GET", "/v1/snapshot").body)
 
+    def opens_encrypted(self) -> None:
+        """Checks encrypted/ of the release that was unpacked last."""
+        home = self.home / "encrypted"
+        key, backup = f"-encryption-key-file={home}/key", home / "backup.snap"
+        self.assertEqual(((home / "data/node").read_bytes()[8], backup.read_bytes()[:8]), (4, MAGIC))
+        server = self.single("-raft-multiplier=1", key, start=False)
+        shutil.move(home / "data", server.data)
+        for _ in ("migrated", "reopened"):
+            self.start_single(server)
+            self.check(Client(server), "encrypted/data.json")
+            self.assertEqual(server.stop(), 0)
+        other = Client(self.single("-raft-multiplier=1"))
+        wait_until("the feature level", lambda: level_of(other) >= self.release["Level"])
+        self.succeeds(other, "snapshot", "restore", key, str(backup))
+        self.check(other, "encrypted/backup.json", INDEXES)
+
     def test_89eab35(self) -> None:
         self.opens("89eab35")
 
@@ -137,6 +174,10 @@ class Released(AclTest):
 
     def test_e7af7d6(self) -> None:
         self.opens_secure("e7af7d6", tables=55)
+
+    def test_e0f54dfe(self) -> None:
+        self.opens_secure("e0f54dfe", tables=74)
+        self.opens_encrypted()
 
     def test_every_release_has_a_test(self) -> None:
         self.assertEqual([file.name for file in RELEASED.iterdir()

@@ -14,7 +14,7 @@ import unittest
 from acl_support import ROOT, Client
 from harness import BIN, ClusterTest, wait_until
 from load import Load
-from release_data import INDEXES, Data, assert_responses, responses, without
+from release_data import INDEXES, LEVEL_1_0, Data, assert_responses, create_once, responses, without
 from secured import Writer, configure
 from test_credentials import CredentialsTest, secret_of
 
@@ -75,10 +75,10 @@ class Upgrade(ClusterTest):
         self.recorded = {}
         if self.earlier_level:
             wait_until("the feature level", lambda: all(map(level_of, cluster)))
-            self.data = Data(Client(cluster[0], ROOT))
+            self.data = Data(Client(cluster[0], ROOT), self.earlier_level)
             wait_until("the management token", lambda: self.data.client.get("/v1/acl/token/self"))
             self.data.fill("first")
-            self.recorded = responses(self.data.client, self.data.restored + self.data.kept)
+            self.recorded = self.responses_of(cluster[0])
         for i in range(500):
             cluster[i % 3].put(f"old/{i}", str(i).encode() * 50)
         node = {"Node": "db", "Address": "10.9.9.9", "Service": {"Service": "sql", "Port": 5432},
@@ -89,6 +89,9 @@ class Upgrade(ClusterTest):
         session = api.request("PUT", "/v1/session/create", holder).json()["ID"]
         self.assertTrue(cluster[0].put("lock", b"mine", f"?acquire={session}"))
         return session
+
+    def responses_of(self, server):
+        return responses(Client(server, ROOT), self.data.restored + self.data.kept + self.data.dated)
 
     def check(self, server, session):
         assert_responses(self, Client(server, ROOT), self.recorded)
@@ -103,7 +106,7 @@ class Upgrade(ClusterTest):
         if self.ports:  # in versions before, servers had other ids in the catalog: their sessions end
             self.assertEqual(lock["Session"], session)
 
-    def test_an_encrypted_directory_is_refused_until_it_is_decrypted(self):
+    def test_an_encrypted_directory_needs_its_key_or_decryption(self):
         key = pathlib.Path(self.directory, "key")
         key.write_bytes(base64.b64encode(os.urandom(32)))
         flags = [f"-encryption-key-file={key}", f"-feature-level-max={self.earlier_level}"]
@@ -113,8 +116,11 @@ class Upgrade(ClusterTest):
         server.stop()
         server.program = PREVIOUS
         self.assertEqual(server.start().wait_exit(), 1)
-        self.assertIn("written in format version 4", server.log())
-        for server.program, extra in ((PRESENT, [*flags, "-encryption-disable"]), (PREVIOUS, [])):
+        has_encryption = self.earlier_level >= LEVEL_1_0
+        refusal = "is encrypted with key" if has_encryption else "written in format version 4"
+        self.assertIn(refusal, server.log())
+        starts = [(PREVIOUS, flags)] if has_encryption else []
+        for server.program, extra in (*starts, (PRESENT, [*flags, "-encryption-disable"]), (PREVIOUS, [])):
             self.start_single(server, extra)
             wait_until("the value", lambda: server.get("kept") == b"1")
             server.stop()
@@ -142,8 +148,10 @@ class Upgrade(ClusterTest):
                 # Each version replicates and applies the commands of the other.
                 self.data.client = Client(server, ROOT)
                 self.data.fill("second")
-                self.recorded = responses(Client(cluster[1], ROOT), self.data.restored + self.data.kept)
+                self.recorded = self.responses_of(cluster[1])
                 self.check(server, session)
+                if self.earlier_level >= LEVEL_1_0:
+                    self.assertTrue(create_once(Client(cluster[1], ROOT), "second"))
             elif server is cluster[0]:
                 refused = self.use_level_1(server)
                 self.assertIn(b"these servers first: ", refused.body)
@@ -284,7 +292,8 @@ class SecureUpgrade(CredentialsTest):
         return node
 
     def test_an_upgraded_cluster_rotates_and_federates(self):
-        if not Upgrade.highest_level(PREVIOUS):
+        earlier_level = Upgrade.highest_level(PREVIOUS)
+        if not earlier_level:
             older = self.node("s1").start(["-secure"])
             self.assertNotEqual(older.wait_exit(), 0)
             self.assertIn("-secure", older.log())
@@ -298,8 +307,13 @@ class SecureUpgrade(CredentialsTest):
         for node in nodes:
             if node is nodes[-1]:
                 wait_until("the credentials", lambda: self.report(first))
-            if node is not first:
+            if node is not first and earlier_level < LEVEL_1_0:
                 self.assertIn(node.name, self.ctl(first, "credentials", "rotate", "ca", fails=True))
+            elif node is not first:
+                # Both versions take part. Unlike a new CA, this keeps the tokens that are used below.
+                before = self.ids(first)["gossip-key"]
+                self.ctl(first, "credentials", "rotate", "gossip-key")
+                self.assertNotEqual(self.ids(first)["gossip-key"], before)
             self.assertEqual(node.stop(), 0)
             node.program = PRESENT
             node.start()
