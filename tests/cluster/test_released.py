@@ -130,7 +130,8 @@ class Released(AclTest):
             self.assertEqual(retained - filled_tables(root, "new.snap"), set())
             if self.release["Level"] >= LEVEL_1_0:
                 self.assertEqual([create_once(root, part) for part in ("first", "second")], [True, True])
-                self.assert_dated_responses(root)
+                if not self.is_a_decade_old():  # the largest offset of a clock fault
+                    self.assert_dated_responses(root)
             if stage == "migrated":
                 self.assertEqual(server.stop(), 0)
         if not self.is_a_decade_old():  # then the stored auto_encrypt CA has expired

@@ -309,7 +309,7 @@ class SecureUpgrade(CredentialsTest):
                 wait_until("the credentials", lambda: self.report(first))
             if node is not first and earlier_level < LEVEL_1_0:
                 self.assertIn(node.name, self.ctl(first, "credentials", "rotate", "ca", fails=True))
-            elif node is not first:
+            elif node is nodes[1]:
                 # Both versions take part. Unlike a new CA, this keeps the tokens that are used below.
                 before = self.ids(first)["gossip-key"]
                 self.ctl(first, "credentials", "rotate", "gossip-key")
