@@ -27,6 +27,7 @@ import tarfile
 import time
 
 from acl_support import Client, base64url
+from edge_support import EdgeNode
 from federated import REPLICATION, Datacenter
 from harness import BIN, Cluster, ClusterTest, Server, wait_until
 from release_data import CENTURY, Data, filled_tables, register, responses
@@ -109,6 +110,20 @@ class Recorder(ClusterTest):
         other.node.kill()
         return [f"/v1/peering/{name}", imported]
 
+    def connect_an_edge_node(self, one: Datacenter) -> list[str]:
+        """It reports, loses a write to the schema, and goes offline. Returns the paths that read this."""
+        node, conflicts = "/v1/edge/node/connected", "/v1/edge/conflicts"
+        one.put(node, {"SharedPrefixes": ["second/app/"], "Heartbeat": "1s"})
+        token = one.call("POST", "/v1/edge/node-token/connected",
+                         {"Servers": [f"http://{one.node.http_address()}"]})["Token"]
+        edge = self.adopt(EdgeNode(self.directory)).start(token)
+        edge.wait_for(Synced=True)
+        edge.http.write("second/app/refused", {"port": "x"})
+        wait_until("the conflict", lambda: one.get(conflicts))
+        edge.kill()
+        wait_until("the node to be offline", lambda: not one.get(node)["Status"]["Online"])
+        return [node, conflicts]
+
     def encrypt(self, level: int) -> pathlib.Path:
         """Returns a directory with the content of encrypted/."""
         key = pathlib.Path(self.directory, "key")
@@ -161,7 +176,7 @@ class Recorder(ClusterTest):
 
         data.fill("second")
         self.share(one, two, "second-shared/")
-        data.kept += self.peer(one, "second", dials=True)
+        data.kept += self.peer(one, "second", dials=True) + self.connect_an_edge_node(one)
         one.call("POST", "/v1/operator/keyring", {"Key": base64.b64encode(bytes(range(1, 33))).decode()})
         for client in (one, one.via(agent)):
             self.register_locally(client)
