@@ -21,6 +21,8 @@ constexpr size_t kPeersKept = 64;
 // Lines of the peers file: this node's own address, and DriverOptions::joins when it left.
 constexpr absl::string_view kSelfLine = "#self ";
 constexpr absl::string_view kLeftLine = "#left ";
+// Before each peer after a leave. Version 1.0 skips such lines, so it does not rejoin the pool.
+constexpr absl::string_view kFormerLine = "#former ";
 // Of the file with the last `encrypt` key, which stays in use when the setting is removed.
 constexpr char kConfiguredSuffix[] = ".configured";
 // After a key rotation, Consul has the current keys only here.
@@ -49,7 +51,7 @@ void Driver::LoadPeers() {
     } else if (absl::ConsumePrefix(&line, kLeftLine)) {
       rejoins = line == options_.joins;
     } else {
-      loaded_peers_->push_back(each);
+      loaded_peers_->emplace_back(absl::StripPrefix(line, kFormerLine));
     }
   }
   if (!rejoins) loaded_peers_->clear();
@@ -145,6 +147,7 @@ absl::Status Driver::Leave() {
   if (!options_.joins.empty()) {
     std::vector<std::string> lines = PeersToKeep();
     if (lines.empty()) lines = saved_peers_.empty() ? loaded_peers_.value_or(lines) : saved_peers_;
+    for (std::string& line : lines) line.insert(0, kFormerLine);
     lines.push_back(absl::StrCat(kLeftLine, options_.joins));
     return WritePeers(std::move(lines));
   }
