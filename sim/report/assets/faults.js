@@ -2,11 +2,11 @@
 
 // In the order of the legend; `color` is a CSS variable.
 const FAULT_GROUPS = [
-  {color: "cut", name: "partition", kinds: ["cut"]},
+  {color: "cut", name: "partition, black hole", kinds: ["cut", "black-hole"]},
   {color: "stream", name: "connections: reset, half-open, clogged", kinds: ["reset", "half-open", "clog"]},
   {color: "slow", name: "slow: link, processor, pause", kinds: ["netem", "slow", "pause", "stress"]},
   {color: "stop", name: "kill, power loss, restart", kinds: ["kill", "power-loss", "restart"]},
-  {color: "wipe", name: "disk emptied", kinds: ["wipe"]},
+  {color: "wipe", name: "disk emptied, rolled back, cloned", kinds: ["wipe", "rollback", "clone"]},
   {color: "disk", name: "disk: errors, latency, stalls, rot", kinds: ["io-fault", "io-latency", "io-stall", "io-rot", "io-misdirect",
     "io-fill"]},
   {color: "clock", name: "clock", kinds: ["clock"]},
@@ -17,7 +17,8 @@ const FAULT_COLORS = new Map(FAULT_GROUPS.flatMap(g => g.kinds.map(k => [k, g.co
 const WORDS = {netem: "slow link", slow: "slow processor", clog: "clogged", wipe: "disk emptied",
   clock: "clock", "no-descriptors": "no descriptors", "io-fault": "disk errors", "io-latency": "slow disk",
   "io-stall": "disk hangs", "io-rot": "bits rot", "io-misdirect": "misdirected write",
-  "io-fill": "disk full", "power-loss": "power loss"};
+  "io-fill": "disk full", "power-loss": "power loss", "black-hole": "large packets lost",
+  rollback: "rolled back", clone: "cloned"};
 
 // What this run drew for it, from its record: "version=2", "rate=20000".
 const strengthOf = record => record.match(/\b[a-z_]+=\S+/g) || [];
