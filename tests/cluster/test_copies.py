@@ -65,11 +65,13 @@ class Copies(ClusterTest):
 
         def register(name):
             body = json.dumps({"Name": name})
-            wait_until(name, lambda: agent.api.request("PUT", "/v1/agent/service/register", body).status == 200)
+            path = "/v1/agent/service/register"
+            wait_until(name, lambda: agent.api.request("PUT", path, body).status == 200)
             wait_until(name, lambda: server.api.request("GET", f"/v1/health/service/{name}?passing").json())
 
         def state():
-            return [server.api.request("GET", path).json() for path in (f"/v1/catalog/node/{agent.name}", "/v1/kv/job")]
+            paths = (f"/v1/catalog/node/{agent.name}", "/v1/kv/job")
+            return [server.api.request("GET", path).json() for path in paths]
 
         register("web")
         session = agent.api.request("PUT", "/v1/session/create", "{}").json()["ID"]
@@ -125,10 +127,13 @@ class Copies(ClusterTest):
             for server in old:
                 server.start()
             for server in old:
-                wait_until("its marker", lambda server=server: list(pathlib.Path(server.data).glob("removed-*")))
-                wait_until("it to serve", lambda server=server: server.api.request("GET", "/v1/status/leader"))
+                wait_until("its marker",
+                           lambda server=server: list(pathlib.Path(server.data).glob("removed-*")))
+                wait_until("it to serve",
+                           lambda server=server: server.api.request("GET", "/v1/status/leader"))
             time.sleep(3)
-            self.assertEqual([server.api.request("PUT", "/v1/kv/a", b"2").status for server in old], [500, 500])
+            statuses = [server.api.request("PUT", "/v1/kv/a", b"2").status for server in old]
+            self.assertEqual(statuses, [500, 500])
             # They remember it without the survivor.
             for server in cluster:
                 server.kill()
@@ -140,6 +145,9 @@ class Copies(ClusterTest):
             file = pathlib.Path(agent.data, "gossip.peers")
             wait_until("the members to be saved", lambda file=file: running.host in file.read_text())
         stopped.stop()
+        # Version 1.0 would take a bare address for a member of the pool that it must rejoin.
+        lines = pathlib.Path(stopped.data, "gossip.peers").read_text().splitlines()
+        self.assertEqual([line for line in lines if not line.startswith("#")], [])
         killed.kill()
         successor = self.add_server(cluster).start()
         cluster.wait_for_voters(list(cluster))
@@ -147,7 +155,8 @@ class Copies(ClusterTest):
         cluster[0].wait_exit()
         for agent in (stopped, killed):
             agent.start()
-            wait_until("it to find the new server", lambda agent=agent: agent.api.leader() == successor.rpc_address())
+            wait_until("it to find the new server",
+                       lambda agent=agent: agent.api.leader() == successor.rpc_address())
 
 
 if __name__ == "__main__":

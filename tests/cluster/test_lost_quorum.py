@@ -107,7 +107,8 @@ class LostQuorum(ClusterTest):
             leader.signal(fault)
             time.sleep(7)
             self.assertEqual([key for key, each in reads.items() if each.done()], [])
-            wait_until("a write", lambda others=others, number=number: others[0].put("job", b"x" * (number + 2)))
+            wait_until("a write",
+                       lambda others=others, number=number: others[0].put("job", b"x" * (number + 2)))
             self.assertEqual({each.result(DEADLINE)[0] for each in reads.values()}, {200})
             leader.signal(signal.SIGCONT)
 
