@@ -147,7 +147,7 @@ absl::Status Driver::Leave() {
   if (!options_.joins.empty()) {
     std::vector<std::string> lines = PeersToKeep();
     if (lines.empty()) lines = saved_peers_.empty() ? loaded_peers_.value_or(lines) : saved_peers_;
-    for (std::string& line : lines) line.insert(0, kFormerLine);
+    for (std::string& line : lines) line = absl::StrCat(kFormerLine, line);
     lines.push_back(absl::StrCat(kLeftLine, options_.joins));
     return WritePeers(std::move(lines));
   }
