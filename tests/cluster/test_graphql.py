@@ -443,13 +443,15 @@ class Clusters(GraphQLTest):
             if leader.alive():
                 leader.kill()
 
-    def test_a_subscription_outlasts_an_outage_of_all_servers(self):
+    def test_only_a_stale_subscription_outlasts_an_outage_of_all_servers(self):
         server = self.secured()
         agent = self.secured_agent()
-        socket = self.socket(agent, **self.root.headers)
-        socket.start("1", 'subscription { key(key: "a") { text } }')
-        self.assertEqual(socket.data(), {"key": None})
+        default, socket = (self.socket(agent, **self.root.headers) for _ in range(2))
+        default.start("1", 'subscription { key(key: "a") { text } }')
+        socket.start("1", 'subscription { key(key: "a", consistency: STALE) { text } }')
+        self.assertEqual([default.data(), socket.data()], [{"key": None}] * 2)
         server.kill()
+        self.assertRaisesRegex(AssertionError, "'type': 'error'.*No server of the cluster", default.data)
         wait_until("a read to fail", lambda: "request failed: method=GET path=/v1/kv/a" in agent.log(), 60)
         self.restart(server)
         self.root.put("/v1/kv/a", "1")
