@@ -98,7 +98,16 @@ void DrawOperator(env::Random& random, Experiment& e) {
   if (e.op.transfer + e.op.snapshot == 0) e.op = Operator();
 }
 
+// An image from before a rotation has only retired credentials, which the cluster must refuse.
+bool RestoresRetiredCredentials(const chaos::Fault& fault, const Experiment& e) {
+  const auto* pod = std::get_if<chaos::PodChaos>(&fault.body);
+  if (pod == nullptr || pod->rollback == Duration::zero()) return false;
+  return std::ranges::any_of(
+      TypesOf(e), [](const WorkloadType* type) { return (type->disturbs & kOpenGossip) != 0; });
+}
+
 bool Fits(const chaos::Fault& fault, uint32_t needs, const Experiment& e) {
+  if (RestoresRetiredCredentials(fault, e)) return false;
   if (std::holds_alternative<chaos::TimeChaos>(fault.body) && (needs & kTrueClocks) != 0)
     return false;
   chaos::Problems problems("");
