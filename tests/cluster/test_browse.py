@@ -103,6 +103,8 @@ class Browse(AclTest):
         on_b = self.client(server, service_prefix={"": "read"}, node_prefix={"b": "read"})
         self.assertEqual(counts(on_b), {"web": (0, 1, 0, 1)})
 
+        # The query watches the whole catalog, so the server's own registration would also end it.
+        wait_until("the server to register", lambda: root.get("/v1/catalog/service/consul"))
         index = root.request("GET", target).headers["X-Consul-Index"]
         with contextlib.closing(root.send(f"{target}&index={index}")) as waiting:
             register("a", "web-proxy", "p2", "critical", DestinationServiceID="gone")
