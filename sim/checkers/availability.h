@@ -76,7 +76,7 @@ class Availability {
   const Duration client_timeout_;
   Damage damage_;
   Duration slowdown_{};  // of a write, if the majority needs a slow disk
-  bool calm_ = false;    // nothing has changed since `since_`, and a majority is well
+  bool calm_ = false;    // nothing has changed since `since_`, and a majority is healthy
   Duration since_{};
   Duration last_ack_{};
   uint64_t leaders_ = 0;  // since then
