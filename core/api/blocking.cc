@@ -72,7 +72,8 @@ absl::StatusOr<std::unique_ptr<FrozenTables>> Freeze(Node& node, const ReadOptio
   }
   state::WatchSet watches(blocking != nullptr);
   meta.known_leader = point.known_leader;
-  meta.last_contact = point.last_contact;
+  const bool lags = point.age - point.last_contact > kUnreportedLagMax;
+  meta.last_contact = lags ? point.age : point.last_contact;
   auto tables = std::make_unique<FrozenTables>(node.long_reads, node.store);
   if (blocking != nullptr) tables->BeforeOthersRun([&] { blocking->Watch(watches); });
   const absl::StatusOr<Index> index = query(*tables, watches);

@@ -39,6 +39,10 @@ struct ReadOptions {
   Duration stale_max{};
 };
 
+// A server whose state is older than its last contact with the leader by more than this reports the
+// state's age as that contact, because clients judge a stale response by it.
+inline constexpr Duration kUnreportedLagMax = 1s;
+
 // Where an answer stands (the X-Consul-* headers of a read).
 struct ReadMeta {
   Index index;  // of the query: the last change that concerns it; at least 1

@@ -10039,7 +10039,7 @@ components:
     Idempotent-Replayed: {description: 'Present if this is the stored result of an earlier request with the same Idempotency-Key. Its locks may have been lost since.', schema: {type: boolean}}
     X-Consul-Index: {description: Index of the last change affecting the result; at least 1., schema: {type: integer, minimum: 1}}
     X-Consul-KnownLeader: {description: Whether the server knows a leader., schema: {type: boolean}}
-    X-Consul-LastContact: {description: Milliseconds since the last contact with the leader., schema: {type: integer}}
+    X-Consul-LastContact: {description: 'Milliseconds since the last contact with the leader, or the age of the data on a server that lags.', schema: {type: integer}}
     X-Consul-Effective-Consistency: {description: The consistency mode used., schema: {type: string, enum: [leader, consistent, stale]}}
   parameters:
     peer: {name: peer, in: query, description: Read what this cluster peer exports., schema: {type: string}, example: east}

@@ -9,6 +9,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "core/api/blocking.h"
 #include "core/api/parameters.h"
 #include "core/api/reply.h"
 #include "core/base/check.h"
@@ -76,6 +77,19 @@ std::optional<uint64_t> IndexOf(const http::Response& answer) {
   const bool good = (answer.status == 200 || answer.status == 404) &&
                     absl::SimpleAtoi(answer.headers.Get("X-Consul-Index").value_or(""), &index);
   return good && index > 0 ? std::optional(index) : std::nullopt;
+}
+
+// Whether a response to a stale read warns that its server is cut off or lags.
+bool WarnsOfAge(const http::Response& answer) {
+  int64_t contact_ms = 0;
+  return answer.headers.Get("X-Consul-KnownLeader") == "false" ||
+         (absl::SimpleAtoi(answer.headers.Get("X-Consul-LastContact").value_or(""), &contact_ms) &&
+          contact_ms > ToMillis(api::kUnreportedLagMax));
+}
+
+// Only a server that is up to date may lower the index, as it does after a restore.
+bool IsOutdated(const http::Response& answer, uint64_t known_index) {
+  return IndexOf(answer).value_or(known_index) < known_index && WarnsOfAge(answer);
 }
 
 // The token has lost its rights, or the object or its namespace was deleted.
@@ -268,6 +282,11 @@ void Cache::KeepFresh(Entry& entry) {
     const Instant asked = env_.clock.Now();
     const bool subscribes = CanSubscribe(entry.request) && asked >= entry.subscribes_from;
     absl::StatusOr<http::Response> answer = AskFor(entry, subscribes);
+    if (entry.answer && answer.ok() && IsOutdated(*answer, entry.index)) {
+      for (const char* warning : {"X-Consul-KnownLeader", "X-Consul-LastContact"})
+        entry.answer->headers.Set(warning, answer->headers.Get(warning).value_or(""));
+      answer = absl::FailedPreconditionError("the server is behind this cache");
+    }
     if (subscribes && answer.ok() && IndexOf(*answer)) {
       const absl::Status taken =
           Contain(env_.logger, "agent cache", [&] { return TakeInstances(entry, *answer); });

@@ -201,6 +201,25 @@ TEST_F(CacheTest, AnIndexMayGoBack) {
   EXPECT_EQ(Get("/s?cached&index=2").answer, "HIT 0 restored");
 }
 
+TEST_F(CacheTest, AServerThatIsBehindDoesNotReplaceANewerResponse) {
+  Get("/s?cached&stale");
+  for (const auto& [known_leader, contact] :
+       {std::pair("false", "0"), std::pair("true", "25000")}) {
+    SetUp(false);
+    refusal = Response::Text(200, "older");
+    refusal->headers.Add("X-Consul-Index", "3");
+    refusal->headers.Add("X-Consul-KnownLeader", known_leader);
+    refusal->headers.Add("X-Consul-LastContact", contact);
+    SetUp(true);
+    world.RunFor(2s);
+    EXPECT_THAT(Get("/s?cached&stale").answer, ::testing::MatchesRegex("HIT [24] a"));
+  }
+  refusal.reset();
+  Change("b");
+  world.RunFor(1s);
+  EXPECT_EQ(Get("/s?cached&stale").answer, "HIT 0 b");
+}
+
 TEST_F(CacheTest, NobodyIsToldOfWhatWasBefore) {
   Get("/s?cached");
   EXPECT_EQ(Get("/s?cached&index=8").answer, "MISS - passed");

@@ -33,6 +33,10 @@ spec:
       random: {mean: 90s}
       type: IOChaos
       ioChaos: {action: latency, mode: all, selector: {labelSelectors: {component: server}}, methods: [fsync], delay: 1200ms, duration: 30s}
+    - name: stalled-disk
+      random: {mean: 150s}
+      type: IOChaos
+      ioChaos: {action: stall, mode: one, selector: {labelSelectors: {component: server}}, methods: [fsync], duration: 90s}
     - name: power-loss
       random: {mean: 150s}
       type: PodChaos

@@ -114,8 +114,8 @@ class LostQuorum(ClusterTest):
 
 
 class SlowDisks(ClusterTest):
-    def slow_down(self, server):
-        fault = {"Kind": "disk-latency", "Lease": "90s", "Methods": ["fsync"], "Delay": "1200ms"}
+    def slow_down(self, server, delay="1200ms"):
+        fault = {"Kind": "disk-latency", "Lease": "90s", "Methods": ["fsync"], "Delay": delay}
         reply = server.api.request("PUT", "/v1/agent/chaos/faults/slow", json.dumps(fault))
         self.assertEqual(reply.status, 200, reply.body)
 
@@ -134,6 +134,26 @@ class SlowDisks(ClusterTest):
         leader.kill()
         wait_until("a write under a new leader", lambda: followers[0].put("after", b"1"))
         self.assertLessEqual(followers[0].api.metrics()["konsul_raft_term"], term + 2)
+
+    def test_a_follower_with_a_stalled_disk_tells_its_readers(self):
+        cluster = self.cluster(3, ["-enable-chaos"])
+        cluster.wait_for_voters(list(cluster))
+        leader = cluster.wait_for_leader()
+        stalled = next(server for server in cluster if server is not leader)
+        wait_until("a write", lambda: leader.put("job", b"1"))
+
+        def contact_ms(server):
+            return int(server.api.request("GET", "/v1/kv/job?stale").headers["X-Consul-LastContact"])
+
+        self.slow_down(stalled, "60s")
+        self.assertTrue(leader.put("job", b"2"))
+        self.assertTrue(leader.put("job", b"3"))
+        began = time.monotonic()
+        status, ended = read(stalled, "/v1/kv/job?consistent")
+        self.assertEqual(status, 500)
+        self.assert_faster(ended - began, 8.5)
+        self.assertGreater(contact_ms(stalled), 5000)
+        self.assertEqual(contact_ms(leader), 0)
 
 
 if __name__ == "__main__":
