@@ -16,6 +16,9 @@ namespace {
 constexpr Duration kLeaderHold = 5s;
 // Between attempts after an error that said "certainly nothing happened".
 constexpr Duration kRetryPause = 5ms;
+// How long a write waits on a server that another has replaced as the leader. If that server's disk
+// has stalled, it learns no outcome, and the client needs time to renew its session elsewhere.
+constexpr Duration kDeposedHold = 3s;
 
 absl::Status CheckSize(const std::string& command) {
   if (command.size() <= kCommandBytesMax) return absl::OkStatus();
@@ -85,9 +88,15 @@ absl::StatusOr<ExecuteReply> ServerImpl::ExecuteHere(const std::string& command,
   if (absl::IsResourceExhausted(proposed.status())) ++rejected_proposals_;
   if (!proposed.ok()) return proposed.status();
   commit_timer_.Proposed(*proposed, env_.clock.Now());
-  const auto await = [&](TraceContext span) {
+  const auto await = [&](TraceContext span) -> absl::StatusOr<std::string> {
     if (traces_) traces_->Proposed(proposed->index, proposed->term, span);
-    return applier_.AwaitResult(*proposed, deadline);
+    do {
+      const Instant end = std::min(deadline, env_.After(kDeposedHold));
+      absl::StatusOr<std::string> result = applier_.AwaitResult(*proposed, end);
+      if (!absl::IsDeadlineExceeded(result.status()) || end == deadline) return result;
+    } while (raft_status().leader == options_.id || raft_status().leader == NodeId());
+    return absl::AbortedError(
+        "the leadership was lost, and it is not known whether the write was committed");
   };
   KONSUL_ASSIGN_OR_RETURN(std::string result, trace::Within(tracer_, "raft.write",
                                                             trace::Span::Kind::kInternal, await));

@@ -220,8 +220,12 @@ Answer RenewSession(Call& call) {
   std::vector<Session> found;
   if (outcome.success) {
     // It may have ended since; but it was renewed, and the client is told what it was.
-    call.read = {};
-    KONSUL_ASSIGN_OR_RETURN(found, ReadOne(call));
+    // A server that lags waits for the leader only if it does not know the session yet.
+    for (const auto consistency : {server::Consistency::kStale, server::Consistency::kDefault}) {
+      call.read = {.consistency = consistency};
+      KONSUL_ASSIGN_OR_RETURN(found, ReadOne(call));
+      if (!found.empty()) break;
+    }
     call.meta.reset();
   }
   if (found.empty()) {

@@ -123,9 +123,11 @@ class ForwardTest : public ::testing::Test {
       response.stream = events;
       return response;
     }
-    if (request.path == "/hold") {
+    if (request.path.ends_with("/hold")) {
       if (absl::IsCancelled(gate.Wait())) ++cancelled;
-      if (lonely.contains(id)) return Response::Text(500, "No cluster leader");
+      Response refusal = Response::Text(500, "No cluster leader");
+      if (request.path == "/relayed/hold") refusal.headers.Add("Konsul-Relayed", "true");
+      if (lonely.contains(id) || request.path == "/relayed/hold") return refusal;
     }
     if (request.HasQuery("index") && !open &&
         (request.parked == nullptr || !request.parked->answer_now)) {
@@ -228,6 +230,26 @@ TEST_F(ForwardTest, AReadGoesOnElsewhereWhenItsServerDies) {
   Open();
   EXPECT_EQ(reads.answer, absl::StrCat("200 ", Current(), " GET 0"));
   EXPECT_EQ(asked.size(), 3u);
+}
+
+TEST_F(ForwardTest, ARenewalLeavesAServerThatHasLostTheOthers) {
+  StartAgent();
+  const Client& renews = Ask("PUT", "/v1/session/renew/hold");
+  Ask("PUT", "/hold");
+  lonely.insert(Current());
+  world.RunFor(9s);
+  ASSERT_EQ(asked.size(), 3u) << "other writes stay";
+  EXPECT_EQ(asked.back(), absl::StrCat(Current(), " /v1/session/renew/hold"));
+  Open();
+  EXPECT_EQ(renews.answer, absl::StrCat("200 ", Current(), " PUT 0"));
+}
+
+TEST_F(ForwardTest, ARefusalFromAnotherDatacenterIsPassedOnAtOnce) {
+  StartAgent();
+  const Client& waits = Ask("GET", "/relayed/hold?index=7");
+  world.RunFor(2s);
+  Open();
+  EXPECT_EQ(waits.answer, "500 No cluster leader");
 }
 
 TEST_F(ForwardTest, AWriteWhoseResponseIsDiscardedIsNotReportedAsRefused) {

@@ -23,10 +23,18 @@ namespace {
 // it. Less than a connection takes of one that nobody reads (http2::Limits::body_window).
 constexpr size_t kWholeMax = 128 << 10;
 constexpr Duration kUploadStall = 30s;
+// On a refusal from another datacenter, for which the forwarding server found no better server.
+constexpr char kRelayedHeader[] = "Konsul-Relayed";
 
-bool OnlyReads(const http::Request& request) {
+// A client that waits long for a renewal loses its session, and a second renewal does no harm.
+bool RenewsSession(const http::Request& request) {
+  return request.method == "PUT" && absl::StartsWith(request.path, "/v1/session/renew/");
+}
+
+bool MayRepeat(const http::Request& request) {
   if (mutation::On(Mutation::kForwardsWriteAgain)) return true;
-  return request.method == "GET" || request.method == "HEAD" || request.method == "OPTIONS";
+  return request.method == "GET" || request.method == "HEAD" || request.method == "OPTIONS" ||
+         RenewsSession(request);
 }
 
 // What comes in its own time, so that nobody waits for more of it.
@@ -41,8 +49,9 @@ bool IsLeaderless(const http::Response& answer) {
 
 // Whether another server may do better, and this one has done nothing.
 bool CannotServe(const http::Request& request, const http::Response& answer) {
+  if (answer.headers.Has(kRelayedHeader)) return false;
   const bool lags = answer.status == 500 && answer.headers.Has(kLaggingHeader);
-  return request.upload == nullptr && (IsLeaderless(answer) || (lags && OnlyReads(request)));
+  return request.upload == nullptr && (IsLeaderless(answer) || (lags && MayRepeat(request)));
 }
 
 // The reads by which a lock holder learns that it is cut off (core/api/quorum.h).
@@ -170,7 +179,7 @@ http::Response Forwarder::Handle(const http::Request& request) {
     state->give_up = env_.After(options_.patience);
   }
   // A write stays where it is: a second copy could be applied too.
-  if (state->answer_now && !std::exchange(state->hurries, true) && OnlyReads(request))
+  if (state->answer_now && !std::exchange(state->hurries, true) && MayRepeat(request))
     state->call.reset();
   const bool may_park = request.body.empty() && request.upload == nullptr && !state->answer_now;
   while (true) {
@@ -220,6 +229,7 @@ std::optional<http::Response> Forwarder::Advance(const http::Request& request, F
       const bool was_waiting = NeedsQuorum(request) && env_.clock.Now() > state.began + 1s;
       state.give_up = env_.After(was_waiting ? kReconnectTime : Duration::zero());
       state.refusal = std::move(answer);
+      state.refusal->headers.Set(kRelayedHeader, "true");
       state.call.reset();
       state.connection = connection;
       continue;
@@ -227,11 +237,11 @@ std::optional<http::Response> Forwarder::Advance(const http::Request& request, F
     const bool untouched = absl::IsUnavailable(status);
     if (untouched) link_.GiveUp(state.connection);
     const bool again =
-        request.upload == nullptr && (untouched || (absl::IsAborted(status) && OnlyReads(request) &&
+        request.upload == nullptr && (untouched || (absl::IsAborted(status) && MayRepeat(request) &&
                                                     ++state.losses <= options_.losses_max));
     if (!again) {
       // Not 429, which tells the client that nothing was changed.
-      if (absl::IsResourceExhausted(status) && !OnlyReads(request)) {
+      if (absl::IsResourceExhausted(status) && !MayRepeat(request)) {
         status = absl::AbortedError(absl::StrCat(status.message(), "; the outcome is unknown"));
       }
       return api::ErrorReply(
@@ -245,10 +255,10 @@ std::optional<http::Response> Forwarder::Advance(const http::Request& request, F
 absl::Status Forwarder::Begin(const http::Request& request, Forwarding& state) {
   state.connection = link_.current();
   if (state.connection == nullptr) return absl::OkStatus();
-  const bool repeated = state.losses > 0 || (state.hurries && OnlyReads(request));
+  const bool repeated = state.losses > 0 || (state.hurries && MayRepeat(request));
   const Duration waited = env_.clock.Now() - state.began;
   absl::StatusOr<std::unique_ptr<http2::Call>> call = state.connection->client.Begin(
-      Passed(request, TargetOf(request, waited, state.hurries), repeated));
+      Passed(request, TargetOf(request, waited, state.hurries), repeated), RenewsSession(request));
   KONSUL_RETURN_IF_ERROR(call.status());
   state.call = *std::move(call);
   return request.upload == nullptr ? absl::OkStatus()

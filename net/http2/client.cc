@@ -12,7 +12,7 @@ namespace konsul::http2 {
 
 struct Client::Answer : Exchange {
   using Exchange::Exchange;
-  bool reads = false;    // the request is a GET
+  bool reads = false;    // the request is a GET, or as safe to repeat
   size_t untaken = 0;    // of Client::untaken_
   absl::Status refusal;  // why this side has ended it
 };
@@ -108,9 +108,9 @@ void Client::EndWaiting() {
   });
 }
 
-absl::StatusOr<std::unique_ptr<Call>> Client::Begin(const http::Request& request) {
+absl::StatusOr<std::unique_ptr<Call>> Client::Begin(const http::Request& request, bool repeatable) {
   auto exchange = std::make_shared<Answer>(env_.scheduler, unsent_);
-  exchange->reads = request.method == "GET";
+  exchange->reads = request.method == "GET" || repeatable;
   const bool streams = request.upload != nullptr;
   KONSUL_RETURN_IF_ERROR(
       session_.Begin(exchange, FieldsOf(request, authority_), streams || !request.body.empty()));

@@ -94,7 +94,9 @@ class Client final : private Session::Events {
   // Begins a request, body included; when request.upload is set, the caller reads that and hands it
   // to Call::Send. Never suspends. Unavailable when the connection takes none, ResourceExhausted
   // when there are too many.
-  absl::StatusOr<std::unique_ptr<Call>> Begin(const http::Request& request);
+  // EndWaiting treats a `repeatable` request as a read.
+  absl::StatusOr<std::unique_ptr<Call>> Begin(const http::Request& request,
+                                              bool repeatable = false);
   // All of it: sends the request and gathers the answer. Suspends. Errors as Call::status,
   // DeadlineExceeded, Cancelled; OutOfRange for a body above `body_max`.
   absl::StatusOr<http::Response> Do(const http::Request& request, size_t body_max,

@@ -155,6 +155,18 @@ class SlowDisks(ClusterTest):
         self.assertGreater(contact_ms(stalled), 5000)
         self.assertEqual(contact_ms(leader), 0)
 
+    def test_sessions_are_renewed_through_a_leader_whose_disk_stalls(self):
+        cluster = self.cluster(3, ["-enable-chaos"])
+        cluster.wait_for_voters(list(cluster))
+        leader = cluster.wait_for_leader()
+        session = json.loads(leader.api.request("PUT", "/v1/session/create", '{"TTL": "15s"}').body)["ID"]
+        self.slow_down(leader, "60s")
+        began = time.monotonic()
+        first = leader.api.request("PUT", f"/v1/session/renew/{session}")
+        self.assertIn(b"the leadership was lost", first.body)
+        self.assertEqual(leader.api.request("PUT", f"/v1/session/renew/{session}").status, 200)
+        self.assert_faster(time.monotonic() - began, 4)
+
 
 if __name__ == "__main__":
     unittest.main()
