@@ -19,6 +19,7 @@
 #include "core/kv/reader.h"
 #include "core/kv/rules.h"
 #include "core/kv/schema/checker.h"
+#include "core/kv/semaphore.h"
 #include "core/state/keys.h"
 
 namespace konsul::kv {
@@ -152,6 +153,9 @@ Origin OriginOfWrite(const Call& call) {
 template <typename Command>
 Answer Change(const Call& call, Command command) {
   if (call.caller.is_checked()) KONSUL_RETURN_IF_ERROR(Authorize(call.caller, call.node, command));
+  if (command.flags == kSemaphoreFlags) {
+    KONSUL_RETURN_IF_ERROR(AwaitFormerHolders(call.node, command.key, command.value));
+  }
   const auto check = [&](schema::Checker& checker) {
     return checker.Require(command.key, command.value);
   };

@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/status.h"
 #include "core/fiber/scheduler.h"
+#include "core/kv/semaphore.h"
 #include "sim/workloads/application.h"
 #include "sim/workloads/episode.h"
 
@@ -122,10 +123,10 @@ class GoLock {
       boost::json::object holders = {{session_, true}};
       for (const std::string& holder : HoldersIn(keys)) holders[holder] = true;
       const KvItem* lock = FindLock(keys);
-      KONSUL_ASSIGN_OR_RETURN(
-          const bool won,
-          Put(absl::StrCat(key_, ".lock?cas=", lock == nullptr ? 0 : lock->modify_index),
-              ToText({{"Limit", options_.limit}, {"Holders", holders}})));
+      KONSUL_ASSIGN_OR_RETURN(const bool won,
+                              Put(absl::StrCat(key_, ".lock?flags=", kv::kSemaphoreFlags,
+                                               "&cas=", lock == nullptr ? 0 : lock->modify_index),
+                                  ToText({{"Limit", options_.limit}, {"Holders", holders}})));
       if (won) return absl::OkStatus();
     }
   }

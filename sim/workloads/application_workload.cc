@@ -72,6 +72,10 @@ constexpr ApplicationProgram kApplicationPrograms[] = {
      [](const Application& app) {
        RunGoLock(app, {.monitor_retries = 3, .monitor_retry_time = 1s});
      }},
+    {"consul-semaphore", kHolder,
+     [](const Application& app) {
+       RunGoLock(app, {.limit = 2, .monitor_retries = 3, .monitor_retry_time = 1s});
+     }},
     {"vault", kHolder, [](const Application& app) { RunGoLock(app, {.monitor_retries = 5}); }},
     {"patroni", kHolder, &RunPatroni},
     {"publisher", kPublisher, &RunPublisher},

@@ -55,7 +55,9 @@ func main() {
 		lost, err = lock.Lock(nil)
 		check(err)
 	case "semaphore":
-		semaphore, err := client.SemaphorePrefix(os.Args[2], 1)
+		// With the retries of `consul lock -n`, it stops later than with the client's default of none.
+		options := api.SemaphoreOptions{Prefix: os.Args[2], Limit: 1, MonitorRetries: 3, MonitorRetryTime: time.Second}
+		semaphore, err := client.SemaphoreOpts(&options)
 		check(err)
 		lost, err = semaphore.Acquire(nil)
 		check(err)
