@@ -34,6 +34,7 @@ void BlockingQuery::Begin() {
 }
 
 bool BlockingQuery::Waits(Index found) const {
+  if (reports_lower_ && found.value < index_) return false;
   return found.value <= index_ && !answer_now_ && blocking_.env_.clock.Now() < deadline_ &&
          blocking_.watches_.replaced() == replaced_;
 }

@@ -105,6 +105,8 @@ class BlockingQuery {
   Instant deadline() const { return deadline_; }
   // The next evaluation answers, whatever it finds.
   void AnswerNow() { answer_now_ = true; }
+  // A result with a lower index is returned too: the servers' data has gone back in time.
+  void ReportLowerIndex() { reports_lower_ = true; }
   // After Read: null when that was the answer. Otherwise what wakes when the read is worth another
   // try; the deadline has to be kept by the caller.
   std::unique_ptr<fiber::Continuation> TakeContinuation() { return std::move(continuation_); }
@@ -126,6 +128,7 @@ class BlockingQuery {
   Instant deadline_;
   const uint64_t replaced_;  // of the watch index, when the query was asked
   bool answer_now_ = false;
+  bool reports_lower_ = false;
   bool waits_ = false;  // counted in blocking_.waiting_
   size_t watched_ = 0;  // items of the set
   std::vector<state::WatchIndex::Watch> watches_;

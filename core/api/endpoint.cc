@@ -82,6 +82,10 @@ Answer AnswerOrWait(const Endpoint& endpoint, Call& call, const ReadParameters& 
   auto parked = std::static_pointer_cast<ParkedRead>(call.request.parked);
   if (parked == nullptr) {
     parked = std::make_shared<ParkedRead>(call.node.blocking, parameters.index, parameters.wait);
+    // The agent has hidden from its client that a server ended, perhaps to be rolled back.
+    const bool repeated = call.request.forwarded && call.request.headers.Has(kRepeatedHeader);
+    if (repeated && parameters.consistency != server::Consistency::kStale)
+      parked->query.ReportLowerIndex();
   }
   if (deferred) {
     parked->wakes = std::make_unique<fiber::Continuation>(call.node.env.scheduler);
