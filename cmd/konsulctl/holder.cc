@@ -114,7 +114,8 @@ absl::Status WatchClaim(Api& api, Claim& claim, uint64_t retries) {
   while (true) {
     const absl::StatusOr<ClaimState> state = LookAgain(api, claim, follower);
     if (state.ok()) {
-      if (*state != ClaimState::kOurs) return absl::AbortedError("somebody took it away");
+      if (*state != ClaimState::kOurs)
+        return absl::AbortedError("its session has ended, or somebody took it away");
       failures = 0;
       continue;
     }

@@ -94,6 +94,7 @@ absl::StatusOr<std::unique_ptr<gossip::Driver>> MakeDriver(const env::Env& env,
   auto driver = std::make_unique<gossip::Driver>(env, driver_options, std::move(self), nullptr);
   KONSUL_RETURN_IF_ERROR(driver->LoadKeys());
   driver->LoadPeers();
+  KONSUL_RETURN_IF_ERROR(driver->RefuseKnownCopy());
   return driver;
 }
 

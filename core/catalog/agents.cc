@@ -51,9 +51,11 @@ bool IsAmong(const server::Membership& servers, const std::string& id) {
 
 }  // namespace
 
-Agents::Agents(fiber::Scheduler& scheduler, gossip::Pool& pool, state::TableStore& store,
-               state::WatchIndex& watches, std::string datacenter, Duration reap)
+Agents::Agents(fiber::Scheduler& scheduler, Logger& logger, gossip::Pool& pool,
+               state::TableStore& store, state::WatchIndex& watches, std::string datacenter,
+               Duration reap)
     : scheduler_(scheduler),
+      logger_(logger),
       pool_(pool),
       store_(store),
       datacenter_(std::move(datacenter)),
@@ -108,6 +110,7 @@ absl::StatusOr<std::vector<std::string>> Agents::NextCommands(const env::Clock& 
   if (now < next_ || now >= contact_ + kBreakMax) return commands;
   // Servers wait for this fiber's thread.
   state::Pace pace(state::Pace::kRowsPerTurn, [this] { return scheduler_.YieldInBackground(); });
+  std::erase_if(shared_ids_, [&](const auto& each) { return now > each.second.last + kIdMemory; });
   // What changes from now on is for the next look.
   const state::PacedTables tables(store_.Freeze(), pace);
   std::set<std::string> doubtful = std::exchange(doubtful_, {});
@@ -182,11 +185,9 @@ absl::StatusOr<Agents::Finding> Agents::ForMember(Instant now, const state::Read
     if (was_alive && now < SeenSince(now, profile.name, what) + kReplacement) return Finding();
     return Finding{state::EncodeCommand(Deregister{.node = profile.name, .asked = asked_})};
   }
-  // Two agents with one ID would take it from each other for ever. It stays with the first.
   if (!node || node->id.empty()) {
     KONSUL_ASSIGN_OR_RETURN(const auto holder, FindNodeById(txn, profile.id));
-    const auto other = holder ? pool_.gossip().Find(holder->name) : std::nullopt;
-    if (other && gossip::IsUp(other->state) && other->profile->id == profile.id) return Finding();
+    if (holder && !MayTakeId(now, profile, *holder)) return Finding();
   }
   const std::string& host = profile.address.host;
   const std::string wan = node ? WanOf(node->tagged_addresses) : "";
@@ -207,6 +208,35 @@ absl::StatusOr<Agents::Finding> Agents::ForMember(Instant now, const state::Read
                                                .skip_node = right,
                                                .checks = {AliveCheck(profile.name, true)},
                                                .asked = asked_})};
+}
+
+// Two agents with one ID would take it from each other for ever. It stays with the first, which
+// also gets it back after a restart. Only a renamed agent takes it from a node that has failed.
+bool Agents::MayTakeId(Instant now, const gossip::Profile& agent, const Node& holder) {
+  const std::optional<gossip::Member> other = pool_.gossip().Find(holder.name);
+  if (!other || other->profile->id != agent.id) return true;
+  const bool is_up = gossip::IsUp(other->state);
+  if (!is_up && !shared_ids_.contains(agent.id)) return true;
+  SharedId& shared =
+      shared_ids_.try_emplace(agent.id, SharedId{holder.name, now, now}).first->second;
+  if (absl::EqualsIgnoreCase(shared.first, agent.name)) return true;
+  if (now > shared.last + kRename) shared = {shared.first, now, now};
+  shared.last = now;
+  if (other->state == gossip::State::kAlive && now >= shared.since + kRename) {
+    shared.both_ran = true;
+    ReportSharedId(now, *other->profile, agent);
+  }
+  return !is_up && !shared.both_ran;
+}
+
+void Agents::ReportSharedId(Instant now, const gossip::Profile& holder,
+                            const gossip::Profile& copy) {
+  if (!pool_.NoteDuplicate(holder.name, {holder.address, copy.address, now})) return;
+  logger_.Error(
+      "catalog",
+      "another agent runs with the ID of a node, and is not registered: stop it, or start "
+      "it with an empty data directory and its own -node-id",
+      {{"node", holder.name}, {"duplicate", copy.name}});
 }
 
 Instant Agents::SeenSince(Instant now, const std::string& node, const std::string& what) {

@@ -22,6 +22,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "core/base/log.h"
 #include "core/base/time.h"
 #include "core/catalog/node.h"
 #include "core/env/clock.h"
@@ -49,8 +50,13 @@ class Agents {
   // while, when many have been away.
   static constexpr Duration kReplacement = 20s;
 
+  // A renamed agent's former name is suspected sooner, so two that share an ID so long both run.
+  static constexpr Duration kRename = 15s;
+  // How long the first holder of an ID can take it back from an agent with another name.
+  static constexpr Duration kIdMemory = 1h;
+
   // References outlive it. `reap`: how long a failed member stays.
-  Agents(fiber::Scheduler& scheduler, gossip::Pool& pool, state::TableStore& store,
+  Agents(fiber::Scheduler& scheduler, Logger& logger, gossip::Pool& pool, state::TableStore& store,
          state::WatchIndex& watches, std::string datacenter, Duration reap);
 
   // Before each NextCommands: whether this server leads or hears the leader.
@@ -81,10 +87,14 @@ class Agents {
                                     const gossip::Profile& profile);
   absl::StatusOr<Finding> ForNode(Instant now, const state::ReadTxn& txn,
                                   const server::Membership& servers, const std::string& key);
+  // Whether the agent may be registered, which would remove `holder`, the node that has its ID.
+  bool MayTakeId(Instant now, const gossip::Profile& agent, const Node& holder);
+  void ReportSharedId(Instant now, const gossip::Profile& holder, const gossip::Profile& copy);
   // Since when each look at this node has found the same that is odd: in this one, too.
   Instant SeenSince(Instant now, const std::string& node, const std::string& what);
 
   fiber::Scheduler& scheduler_;
+  Logger& logger_;
   gossip::Pool& pool_;
   state::TableStore& store_;
   const std::string datacenter_;
@@ -107,6 +117,12 @@ class Agents {
     Instant since, last;
   };
   std::map<std::string, Oddity> odd_;  // by the keys of nodes
+  struct SharedId {
+    std::string first;  // the name of the node that had it first
+    Instant since, last;
+    bool both_ran = false;  // it was no rename
+  };
+  std::map<std::string, SharedId> shared_ids_;  // by the ID
   std::vector<state::WatchIndex::Following> following_;
 };
 

@@ -95,12 +95,13 @@ std::optional<std::string> Registrar::NextCommand(const Membership& members) {
     const auto node = FindNode(tables, peer.member.name);
     if (!node.ok()) return std::nullopt;
     // Whoever took the name of a server, or was one before, is another node; but of two members
-    // with one name the first stays.
+    // with one name the first stays, unless only the second is alive.
     if (*node && !(*node)->id.empty() && !absl::EqualsIgnoreCase(InternalId(**node), id)) {
       const bool namesake =
           std::any_of(members.peers.begin(), members.peers.end(), [&](const Peer& other) {
             return NodeUuid(other.member.id) == InternalId(**node) &&
-                   absl::EqualsIgnoreCase(other.member.name, peer.member.name);
+                   absl::EqualsIgnoreCase(other.member.name, peer.member.name) &&
+                   (IsAlive(other) || !IsAlive(peer));
           });
       if (namesake) continue;
       return state::EncodeCommand(Deregister{peer.member.name});

@@ -52,7 +52,8 @@ class Registrar {
   // Before Run. `pool` outlives it; `reap`: how long a member that has failed stays.
   void Follow(gossip::Pool& pool, Duration reap) {
     pool_ = &pool;
-    agents_.emplace(world_.scheduler, pool, world_.store, world_.watches, datacenter_, reap);
+    agents_.emplace(world_.scheduler, world_.logger, pool, world_.store, world_.watches,
+                    datacenter_, reap);
   }
 
   // Until the calling fiber is cancelled.

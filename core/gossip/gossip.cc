@@ -218,6 +218,7 @@ void Gossip::Withhold(bool has_moved) {
   core_->broadcasts = {};
 }
 bool Gossip::withholds() const { return core_->withholds; }
+bool Gossip::is_copy() const { return core_->is_copy; }
 bool Gossip::Claim(Instant now) {
   core_->Advance(now);
   core_->EndWithholding();

@@ -64,6 +64,8 @@ class Gossip {
   // directory was last used at another address.
   void Withhold(bool has_moved);
   bool withholds() const;
+  // Whether this node has moved, and has then reached another process with its name and ID.
+  bool is_copy() const;
   // After merging another member's state. Ends Withhold, unless another node has the name. Returns
   // false while that node is being asked whether it is there.
   bool Claim(Instant now);

@@ -59,7 +59,7 @@ struct Traffic {
   Histogram exchange_time;
 };
 
-// A running node that has the name of a member, and stays out of the pool for that reason.
+// A running node that has the name or ID of a member, and is not admitted for that reason.
 struct Duplicate {
   static constexpr Duration kLifetime = 45s;  // after its last report
   static constexpr size_t kCountMax = 64;
@@ -96,6 +96,14 @@ class Pool {
   Traffic traffic;
   // By name. Only servers and the member itself learn of them. May hold expired ones.
   std::map<std::string, Duplicate> duplicates;
+  // Adds one or renews it, within the limit. Returns whether it is new.
+  bool NoteDuplicate(const std::string& name, const Duplicate& duplicate) {
+    std::erase_if(duplicates, [&](const auto& each) {
+      return duplicate.reported > each.second.reported + Duplicate::kLifetime;
+    });
+    if (duplicates.size() >= Duplicate::kCountMax && !duplicates.contains(name)) return false;
+    return duplicates.insert_or_assign(name, duplicate).second;
+  }
 };
 
 }  // namespace konsul::gossip

@@ -148,6 +148,13 @@ void Driver::Note(const Event& event) {
     default:
       env_.logger.Info("gossip", text, fields);
   }
+  const Profile& self = gossip_.self();
+  if (event.kind == Event::Kind::kJoined && profile.id == self.id && profile.name != self.name) {
+    env_.logger.Warn("gossip",
+                     "another member has the ID of this node: unless this node was just renamed, "
+                     "a data directory or node_id was copied",
+                     fields);
+  }
   if (observer_) observer_(event);
 }
 
@@ -178,17 +185,11 @@ void Driver::ReportDuplicate(env::DatagramSocket& socket) {
   gossip_.ForEachServer(send);
 }
 
-void Driver::NoteDuplicate(const Profile& duplicate) {
+void Driver::HandleDuplicate(const Profile& duplicate) {
   const std::optional<Member> member = gossip_.Find(duplicate.name);
   if (!member || !IsUp(member->state) || member->profile->address == duplicate.address) return;
-  std::erase_if(duplicates, [&](const auto& each) {
-    return Now() > each.second.reported + Duplicate::kLifetime;
-  });
   const std::string& name = member->profile->name;
-  const bool is_new = !duplicates.contains(name);
-  if (is_new && duplicates.size() >= Duplicate::kCountMax) return;
-  duplicates[name] = {member->profile->address, duplicate.address, Now()};
-  if (!is_new) return;
+  if (!NoteDuplicate(name, {member->profile->address, duplicate.address, Now()})) return;
   env_.logger.Error("gossip",
                     "another node runs with the name of a member, and stays out of the pool: stop "
                     "it, or start it with an empty data directory and another name",
@@ -216,7 +217,7 @@ absl::Status Driver::HandlePacket(env::Datagram datagram) {
   KONSUL_RETURN_IF_ERROR(CheckPool(packet.news));
   if (options_.checks_name && packet.news.size() == 1 && packet.news[0].profile != nullptr &&
       packet.news[0].incarnation == kDuplicateIncarnation) {
-    NoteDuplicate(*packet.news[0].profile);
+    HandleDuplicate(*packet.news[0].profile);
     return absl::OkStatus();
   }
   if (auto* ping = std::get_if<Ping>(&packet.body); ping != nullptr && options_.pings_by_id) {

@@ -77,6 +77,8 @@ class Driver final : public Pool {
   absl::Status LoadKeys();
   // Takes the members that were kept. Before Run, for `checks_name`; suspends.
   void LoadPeers();
+  // FailedPrecondition if an earlier start found this client agent to be a copy. Suspends.
+  absl::Status RefuseKnownCopy() const;
   // Serves until the calling fiber is cancelled.
   void Run(const Ports& ports);
 
@@ -124,7 +126,7 @@ class Driver final : public Pool {
   absl::Status Exchange(const env::Endpoint& with);
   absl::Status ExchangeOnce(const env::Endpoint& with);
   void ReportDuplicate(env::DatagramSocket& socket);
-  void NoteDuplicate(const Profile& duplicate);
+  void HandleDuplicate(const Profile& duplicate);
   absl::StatusOr<KeyReply> AskForKeys(const env::Endpoint& member, const KeyRequest& request);
   // Refuses what comes from another datacenter, or from members of another cluster.
   absl::Status CheckPool(absl::Span<const News> news) const;

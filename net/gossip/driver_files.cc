@@ -23,6 +23,8 @@ constexpr absl::string_view kSelfLine = "#self ";
 constexpr absl::string_view kLeftLine = "#left ";
 // Before each peer after a leave. Version 1.0 skips such lines, so it does not rejoin the pool.
 constexpr absl::string_view kFormerLine = "#former ";
+// Of the file with the name under which this client agent found itself to be a copy.
+constexpr char kCopySuffix[] = ".copy";
 // Of the file with the last `encrypt` key, which stays in use when the setting is removed.
 constexpr char kConfiguredSuffix[] = ".configured";
 // After a key rotation, Consul has the current keys only here.
@@ -60,6 +62,18 @@ void Driver::LoadPeers() {
   }
 }
 
+// Otherwise it would take its original's place whenever it starts while that one is down.
+absl::Status Driver::RefuseKnownCopy() const {
+  if (options_.peers_file.empty() || !gossip_.withholds()) return absl::OkStatus();
+  const std::string path = options_.peers_file + kCopySuffix;
+  KONSUL_ASSIGN_OR_RETURN(const std::vector<std::string> names, ReadLines(env_.disk, path));
+  if (names.empty() || names.front() != gossip_.self().name) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      absl::StrCat("this data directory is a copy of that of node ", names.front(),
+                   ": start with an empty one and another -node, or delete its file ", path,
+                   " if the original is gone for good"));
+}
+
 void Driver::Rejoin() {
   LoadPeers();
   std::vector<env::Endpoint> peers;
@@ -81,6 +95,10 @@ void Driver::KeepPeers() {
   // The first list is saved soon: a copy of this disk needs it to find its original.
   const auto pause = [&] { return options_.save_interval / (saved_peers_.empty() ? 10 : 1); };
   for (uint64_t saved = 0; env_.Sleep(pause()).ok();) {
+    if (gossip_.is_copy() && gossip_.self().role == kClientRole &&
+        WriteLines(env_.disk, options_.peers_file + kCopySuffix, {gossip_.self().name}).ok()) {
+      return;
+    }
     const uint64_t changes = gossip_.changes();
     if (changes == saved || gossip_.withholds()) continue;
     const absl::Status status = SavePeers();

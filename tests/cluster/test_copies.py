@@ -7,6 +7,7 @@ import shutil
 import signal
 import time
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 
 from harness import ClusterTest, Server, wait_until
 
@@ -80,11 +81,44 @@ class Copies(ClusterTest):
         register("later")
         before = state()
         self.assert_reported(cluster, agent, clone)
+        wait_until("the copy to remember it", pathlib.Path(clone.data, "gossip.peers.copy").exists)
         self.assertEqual(clone.stop(), 0)
         time.sleep(3)
         self.assertEqual(state(), before)
         self.assertEqual(before[0]["Node"]["Address"], agent.host)
         self.assertEqual(before[1][0]["Session"], session)
+        agent.kill()
+        self.assertNotEqual(clone.start().wait_exit(), 0)
+        self.assertIn(f"this data directory is a copy of that of node {agent.name}", clone.log())
+
+    def test_a_copy_with_another_name_does_not_keep_the_id_of_its_original(self):
+        cluster = self.cluster(1)
+        server, agent = cluster[0], self.agent(cluster)
+
+        def agents():
+            nodes = server.api.request("GET", "/v1/catalog/nodes").json()
+            return [node["Node"] for node in nodes if node["Node"] != server.name]
+
+        wait_until("the agent's node", lambda: agents() == [agent.name])
+        copy = self.agent(cluster, start=False)
+        self.snapshot_of(agent, copy.data)
+        copy.start()
+        self.wait_for_log(copy, f"node {agent.name} has the same ID")
+        self.wait_for_log(agent, "another member has the ID of this node")
+        time.sleep(2)  # for the server to see both
+        self.assertEqual(agent.stop(), 0)
+        wait_until("the copy to look like a renamed agent", lambda: agents() == [copy.name])
+        agent.start()
+        wait_until("the original to return", lambda: agents() == [agent.name])
+
+        self.wait_for_log(server, "another agent runs with the ID of a node")
+        wait_until("an alert", lambda: f"has a duplicate at {copy.host}".encode()
+                   in server.api.request("GET", "/v1/alerts").body)
+        agent.kill()
+        wait_until("the original to fail",
+                   lambda: server.api.request("GET", "/v1/health/state/critical").json())
+        time.sleep(3)
+        self.assertEqual(agents(), [agent.name])
 
     def test_a_server_that_was_rolled_back_does_not_vote_until_it_has_rejoined(self):
         cluster = self.cluster(3)
@@ -111,6 +145,32 @@ class Copies(ClusterTest):
         self.wait_for_log(victim, "votes again")
         leader.kill()
         wait_until("its vote to count", lambda: witness.put("a", b"1"))
+
+    def test_a_watcher_behind_an_agent_sees_that_all_servers_were_rolled_back(self):
+        cluster = self.cluster(1)
+        server, agent = cluster[0], self.agent(cluster)
+        wait_until("a write", lambda: agent.put("k", b"old"))
+        image = os.path.join(self.directory, "image")
+        self.snapshot_of(server, image)
+        self.assertTrue(agent.put("k", b"lost"))
+        index = agent.api.request("GET", "/v1/kv/k").headers["X-Consul-Index"]
+        with ThreadPoolExecutor(1) as pool:
+            watch = pool.submit(agent.api.request, "GET", f"/v1/kv/k?raw&index={index}&wait=25s")
+            time.sleep(1)
+            server.signal(signal.SIGKILL)
+            server.wait_exit()
+            shutil.rmtree(server.data)
+            os.rename(image, server.data)
+            server.start()
+            self.assertNotEqual(watch.result(15).body, b"lost")
+
+    def test_a_server_that_replaces_a_dead_namesake_takes_its_place_in_the_catalog(self):
+        cluster = self.cluster(3)
+        cluster.wait_for_voters(list(cluster))
+        cluster[2].kill()
+        successor = self.add_server(cluster).start([f"-node={cluster[2].name}"])
+        wait_until("the successor's node", lambda: successor.host.encode()
+                   in cluster[0].api.request("GET", "/v1/health/service/consul?passing").body)
 
     def test_servers_that_a_recovery_has_removed_accept_no_writes(self):
         cluster = self.cluster(3)

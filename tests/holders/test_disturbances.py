@@ -1,6 +1,7 @@
 """A holder that can reach a quorum keeps its lock through failovers, slow disks and clones."""
 
 import json
+import pathlib
 import shutil
 import time
 
@@ -67,6 +68,8 @@ class Disturbances(HolderTest):
             observe(1)
             for copy in copies:
                 copy.kill()
+                # With this file, a copy of a client agent would refuse to start.
+                pathlib.Path(copy.data, "gossip.peers.copy").unlink(missing_ok=True)
                 self.start_copy(copy, original)
         observe(15)
         for copy in copies:
