@@ -89,19 +89,20 @@ std::optional<std::string> Registrar::NextCommand(const Membership& members) {
   if (!gone.ok() || !pace.status().ok()) return std::nullopt;
   if (*gone) return state::EncodeCommand(**gone);
   for (const Peer& peer : members.peers) {
+    if (IsSuperseded(peer, members)) continue;
     const std::string id = NodeUuid(peer.member.id);
     const std::string address = HostOf(peer.member);
     const std::string status(IsAlive(peer) ? kPassing : kCritical);
     const auto node = FindNode(tables, peer.member.name);
     if (!node.ok()) return std::nullopt;
     // Whoever took the name of a server, or was one before, is another node; but of two members
-    // with one name the first stays, unless only the second is alive.
+    // with one name the first stays.
     if (*node && !(*node)->id.empty() && !absl::EqualsIgnoreCase(InternalId(**node), id)) {
       const bool namesake =
           std::any_of(members.peers.begin(), members.peers.end(), [&](const Peer& other) {
             return NodeUuid(other.member.id) == InternalId(**node) &&
                    absl::EqualsIgnoreCase(other.member.name, peer.member.name) &&
-                   (IsAlive(other) || !IsAlive(peer));
+                   !IsSuperseded(other, members);
           });
       if (namesake) continue;
       return state::EncodeCommand(Deregister{peer.member.name});
@@ -148,6 +149,12 @@ std::optional<std::string> Registrar::NextCommand(const Membership& members) {
 bool Registrar::IsAlive(const Peer& peer) const {
   const auto it = silent_looks_.find(peer.member.id);
   return it == silent_looks_.end() || it->second < kSilentLooksMax;
+}
+
+bool Registrar::IsSuperseded(const Peer& peer, const Membership& members) const {
+  return !IsAlive(peer) && std::ranges::any_of(members.peers, [&](const Peer& other) {
+    return IsAlive(other) && absl::EqualsIgnoreCase(other.member.name, peer.member.name);
+  });
 }
 
 void Registrar::CountSilence(const Membership& members) {

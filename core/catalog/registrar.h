@@ -80,6 +80,8 @@ class Registrar {
   // Once in each interval.
   void CountSilence(const server::Membership& members);
   bool IsAlive(const server::Peer& peer) const;
+  // Whether it is down, and another member with its name is alive.
+  bool IsSuperseded(const server::Peer& peer, const server::Membership& members) const;
 
   const World world_;
   const gossip::Pool* pool_ = nullptr;

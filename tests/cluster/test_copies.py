@@ -167,10 +167,20 @@ class Copies(ClusterTest):
     def test_a_server_that_replaces_a_dead_namesake_takes_its_place_in_the_catalog(self):
         cluster = self.cluster(3)
         cluster.wait_for_voters(list(cluster))
-        cluster[2].kill()
-        successor = self.add_server(cluster).start([f"-node={cluster[2].name}"])
-        wait_until("the successor's node", lambda: successor.host.encode()
-                   in cluster[0].api.request("GET", "/v1/health/service/consul?passing").body)
+
+        def passing():
+            return cluster[0].api.request("GET", "/v1/health/service/consul?passing")
+
+        # Members are ordered by their random IDs, so two replacements mostly try both orders.
+        for old in cluster.servers[1:3]:
+            old.kill()
+            new = self.add_server(cluster).start([f"-node={old.name}"])
+            wait_until("its node", lambda new=new: f'"{new.host}"'.encode() in passing().body)
+            wait_until("its vote", lambda new=new: any(
+                peer["Voter"] and peer["Address"] == new.rpc_address() for peer in new.api.configuration()))
+        index = int(passing().headers["X-Consul-Index"])
+        time.sleep(2)
+        self.assertLess(int(passing().headers["X-Consul-Index"]), index + 10)
 
     def test_servers_that_a_recovery_has_removed_accept_no_writes(self):
         cluster = self.cluster(3)
