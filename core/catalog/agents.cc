@@ -160,7 +160,7 @@ absl::Status Agents::Look(Instant now, const state::ReadTxn& txn, const server::
     const std::optional<gossip::Member> member = gossip.Find(*key);
     const bool is_up =
         member && gossip::IsUp(member->state) && member->profile->role != gossip::kServerRole;
-    KONSUL_ASSIGN_OR_RETURN(Finding finding, is_up ? ForMember(now, txn, *member->profile)
+    KONSUL_ASSIGN_OR_RETURN(Finding finding, is_up ? ForMember(now, txn, *member->profile, doubtful)
                                                    : ForNode(now, txn, servers, *key));
     const auto odd = odd_.find(*key);
     if (odd != odd_.end() && odd->second.last != now) odd_.erase(odd);
@@ -171,7 +171,8 @@ absl::Status Agents::Look(Instant now, const state::ReadTxn& txn, const server::
 }
 
 absl::StatusOr<Agents::Finding> Agents::ForMember(Instant now, const state::ReadTxn& txn,
-                                                  const gossip::Profile& profile) {
+                                                  const gossip::Profile& profile,
+                                                  const std::set<std::string>& doubtful) {
   KONSUL_ASSIGN_OR_RETURN(const std::optional<Node> node, FindNode(txn, profile.name));
   const bool is_other = node && !node->id.empty() && !absl::EqualsIgnoreCase(node->id, profile.id);
   KONSUL_ASSIGN_OR_RETURN(const auto check, FindCheck(txn, profile.name, state::kAliveCheck));
@@ -188,6 +189,8 @@ absl::StatusOr<Agents::Finding> Agents::ForMember(Instant now, const state::Read
   if (!node || node->id.empty()) {
     KONSUL_ASSIGN_OR_RETURN(const auto holder, FindNodeById(txn, profile.id));
     if (holder && !MayTakeId(now, profile, *holder)) return Finding();
+    // A command for the holder in the same batch would take the ID again.
+    if (holder && IsUp(*holder) && doubtful.contains(holder->Key())) return Finding();
   }
   const std::string& host = profile.address.host;
   const std::string wan = node ? WanOf(node->tagged_addresses) : "";

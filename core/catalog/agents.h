@@ -84,7 +84,8 @@ class Agents {
                     std::set<std::string>& doubtful, std::vector<std::string>& commands);
   // For an agent that is up; and for any other node, whose row may be gone.
   absl::StatusOr<Finding> ForMember(Instant now, const state::ReadTxn& txn,
-                                    const gossip::Profile& profile);
+                                    const gossip::Profile& profile,
+                                    const std::set<std::string>& doubtful);
   absl::StatusOr<Finding> ForNode(Instant now, const state::ReadTxn& txn,
                                   const server::Membership& servers, const std::string& key);
   // Whether the agent may be registered, which would remove `holder`, the node that has its ID.

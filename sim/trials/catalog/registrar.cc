@@ -67,8 +67,12 @@ class Script final : private Disturbances, private Logger {
   bool Leads() const { return s_.cluster.stats.role == raft::Role::kLeader; }
   bool MayAct() const { return Leads() && caught_up_; }
   bool Enabled(LogLevel) const override { return true; }
-  void Write(LogLevel, absl::string_view, absl::string_view text,
+  void Write(LogLevel level, absl::string_view, absl::string_view text,
              absl::Span<const LogField>) override {
+    if (level == LogLevel::kError) {
+      run_.Expect(model_.MayHaveCopies(Now()), "warning", "without a copy: ", text);
+      return;
+    }
     tick_.warned = true;
     run_.Expect(tick_.must_warn || tick_.may_warn, "warning", "without a cause: ", text);
   }
@@ -276,6 +280,7 @@ class Script final : private Disturbances, private Logger {
     const auto before = std::exchange(waited_, {});
     for (const auto& [key, duty] : model_.of_agents) {
       doubts_[key.first] = 2 * kTicksPerLook;
+      if (duty.optional) continue;
       if (!able || full || !episode_.gossips || duty.earliest > tick_.time) continue;
       if (tick_.done.contains(key) || tick_.done.contains({key.first, Duties::kRemove})) continue;
       // A fault may delay the start of an observation.

@@ -47,6 +47,7 @@ struct Duties {
   struct Duty {
     Instant earliest = Instant::Past();
     Instant timer = Instant::Never();  // the start of the observation that `earliest` rests on
+    bool optional = false;             // it depends on what the registrar's looks have seen
   };
 
   // Recomputes the results from the inputs.
@@ -65,7 +66,7 @@ struct Duties {
       const auto has_id = [&](const auto& p) {
         return server::NodeUuid(p.member.id) == profile.id;
       };
-      if (IsUpAgent(name)) PlanMember(profile, since);
+      if (IsUpAgent(name)) PlanMember(now, profile, since);
       if (profile.role == gossip::kServerRole && member.state == gossip::State::kFailed &&
           absl::c_none_of(peers, has_id))
         of_agents[{name, kForceLeave}];
@@ -81,10 +82,25 @@ struct Duties {
     }
   }
 
-  // Of several with one name, the first.
+  // Of several with one name: one that is alive, then the one in the catalog, then the first.
   const raft::Member* PeerNamed(const std::string& name) const {
-    const auto it = absl::c_find_if(peers, [&](const auto& p) { return p.member.name == name; });
-    return it == peers.end() ? nullptr : &it->member;
+    const Node* row = rows.FindNode(name);
+    const auto rank = [&](const raft::Member& peer) {
+      return std::pair(!HasFailed(peer),
+                       row != nullptr && RaftId(*row) == server::NodeUuid(peer.id));
+    };
+    const raft::Member* best = nullptr;
+    for (const server::Peer& peer : peers) {
+      if (peer.member.name == name && (best == nullptr || rank(peer.member) > rank(*best)))
+        best = &peer.member;
+    }
+    return best;
+  }
+
+  // Whether two agents may have shared an ID for too long to be one that was renamed.
+  bool MayHaveCopies(Instant now) const {
+    return absl::c_any_of(shared_,
+                          [&](const auto& each) { return now >= each.second.since + 15s; });
   }
 
   // The entry that a server should have. What others have added to it stays.
@@ -109,10 +125,8 @@ struct Duties {
     node.meta["consul-version"] = "1.2.3";
     node.meta["consul-raft-id"] = id;
     if (node.id == id) node.meta.erase("consul-raft-id");
-    const auto silence = silent_ticks.find(peer.id);
-    const bool failed = silence != silent_ticks.end() && silence->second >= 50;
     return {.node = node,
-            .checks = {{.status = failed ? "critical" : "passing"}},
+            .checks = {{.status = HasFailed(peer) ? "critical" : "passing"}},
             .services = {{.port = at.port}}};
   }
 
@@ -149,6 +163,10 @@ struct Duties {
   static std::string RaftId(const Node& node) {
     return node.meta.contains("consul-raft-id") ? node.meta.at("consul-raft-id") : node.id;
   }
+  bool HasFailed(const raft::Member& peer) const {
+    const auto silence = silent_ticks.find(peer.id);
+    return silence != silent_ticks.end() && silence->second >= 50;
+  }
   bool IsUpAgent(const std::string& name) const {
     const auto it = members.find(name);
     return it != members.end() && gossip::IsUp(it->second.state) &&
@@ -176,7 +194,7 @@ struct Duties {
     }
   }
 
-  void PlanMember(const gossip::Profile& agent, Since since) {
+  void PlanMember(Instant now, const gossip::Profile& agent, Since since) {
     const Node *row = rows.FindNode(agent.name), *holder = rows.FindNodeById(agent.id);
     const bool has_id = row != nullptr && !row->id.empty();
     const bool passes = HealthOf(agent.name) == "passing";
@@ -187,12 +205,25 @@ struct Duties {
       duty.timer = since(agent.name + row->id + agent.id);
       duty.earliest = duty.timer + 20s;
     } else if (!has_id && holder != nullptr && members.contains(holder->name) &&
-               gossip::IsUp(members.at(holder->name).state) &&
                members.at(holder->name).profile->id == agent.id) {
-      blocked.insert(agent.name);
+      PlanSharedId(now, agent, members.at(holder->name));
     } else if (!has_id || row->id != agent.id || row->address != agent.address.host || !passes) {
       of_agents[{agent.name, kRegister}];
     }
+  }
+
+  // An earlier holder may take its ID back, and a holder that is down may keep it from a copy.
+  void PlanSharedId(Instant now, const gossip::Profile& agent, const gossip::Member& holder) {
+    if (!gossip::IsUp(holder.state)) {
+      const auto shared = shared_.find(agent.id);
+      of_agents[{agent.name, kRegister}].optional =
+          shared != shared_.end() && now >= shared->second.since + 15s;
+      return;
+    }
+    Shared& shared = shared_.try_emplace(agent.id, Shared{now}).first->second;
+    shared.holders.insert(holder.profile->name);
+    blocked.insert(agent.name);
+    if (shared.holders.contains(agent.name)) of_agents[{agent.name, kRegister}].optional = true;
   }
 
   void PlanAbsent(const Node& node, Since since) {
@@ -212,6 +243,11 @@ struct Duties {
   }
 
   std::map<std::string, Instant> observed_;  // since when each condition has held
+  struct Shared {
+    Instant since;
+    std::set<std::string> holders = {};  // that had it while another agent wanted it
+  };
+  std::map<std::string, Shared> shared_;  // by the ID
 };
 
 }  // namespace konsul::sim::catalog_trials
