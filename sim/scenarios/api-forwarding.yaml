@@ -143,7 +143,9 @@ spec:
 
     # After a server's crash, a blocking query continues elsewhere with its remaining wait, and a stream breaks.
     find-server
-    open q GET $(a)&index=999999999&wait=8s
+    GET $(a)
+      let index @X-Consul-Index
+    open q GET $(a)&index=$(index)&wait=8s
     open s GET /v1/stream?prefix=a
     sleep 3s
     kill $(server)
