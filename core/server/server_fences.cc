@@ -11,6 +11,7 @@ namespace {
 
 // A server that has moved or restarted is refused, too, until its old connection times out.
 constexpr Duration kClaimGrace = 5s;
+constexpr Duration kMoveCheckTimeout = 1s;
 constexpr absl::string_view kCopyAdvice =
     "was a data directory copied? Start the copy with an empty data directory and its own -node";
 
@@ -31,6 +32,21 @@ absl::Status ServerImpl::CheckClaim(const Introduction& peer) {
                                              : absl::StatusCode::kFailedPrecondition,
           absl::StrCat("another node is connected as server \"", peer.name, "\", at ",
                        holder->address, ": ", kCopyAdvice)};
+}
+
+// A copy that was made before its original had a log cannot tell that it has moved.
+absl::Status ServerImpl::CheckMove(const raft::Member& member) {
+  const raft::Member* listed = driver_.raft().configuration().Find(member.id);
+  if (listed == nullptr || listed->address == member.address || member.id == options_.id)
+    return absl::OkStatus();
+  const absl::StatusOr<env::Endpoint> address = env::Endpoint::Parse(listed->address);
+  if (!address.ok()) return absl::OkStatus();
+  const absl::StatusOr<Introduction> peer = IntroduceAt(*address, env_.After(kMoveCheckTimeout));
+  if (absl::IsCancelled(peer.status())) return peer.status();
+  if (!peer.ok() || peer->id != member.id || peer->address == member.address)
+    return absl::OkStatus();
+  return absl::FailedPreconditionError(absl::StrCat("server \"", member.name, "\" still runs at ",
+                                                    peer->address, ": ", kCopyAdvice));
 }
 
 void ServerImpl::OnRefusal(const env::Endpoint& address, const absl::Status& status) {

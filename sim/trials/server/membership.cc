@@ -178,6 +178,14 @@ void Changing(Episode& e) {
       return reply.status();
     };
   };
+  if (roster.voters.contains(2)) {
+    AdminRequest copy{AdminKind::kAddServer, MemberOf(2)};
+    copy.member.address = MemberOf(10).address;
+    Call(e, issue(copy))
+        .Expect(Code::kFailedPrecondition, 0ms, 6 * trip + kHeartbeat, "move of a running server");
+  }
+  // From now on, a member that asks for another address has left its own.
+  for (Peer& peer : rig.peers) peer.handshake.Fail(Code::kUnavailable, UINT64_MAX);
   for (int step = 0; step < 10; ++step) {
     e.Wait(kHeartbeat + 2 * trip + 1us);
     const uint64_t operation = e.Note("operation", e.Draw(0, 7));
