@@ -7,6 +7,7 @@
 #include "cmd/node/agent.h"
 #include "cmd/node/signal.h"
 #include "core/base/check.h"
+#include "core/secure/runtime.h"
 #include "sim/programs.h"
 
 namespace konsul::cluster {
@@ -26,6 +27,12 @@ node::Options MovedTo(const sim::Host& host, node::Options options) {
   options.meter = nullptr;
   options.on_serving = nullptr;
   options.reloaded = nullptr;
+  // The original's function would install the copy's credentials in the original.
+  if (const auto* original = options.settings.Find<secure::Settings>()) {
+    secure::Settings settings = *original;
+    settings.install = [](const auto&) { return absl::OkStatus(); };
+    options.settings.Set(std::move(settings));
+  }
   return options;
 }
 
@@ -51,6 +58,8 @@ void Copies::Start(const std::string& name) {
   clock.StepWall(Duration(original.clock().WallNow().ns - clock.WallNow().ns));
   copy.options = MovedTo(copy.host, *node->options);
   copy.options.mesh.pki = &copy.pki;
+  if (const auto* tls = dynamic_cast<const sim::Tls*>(copy.options.node_tls))
+    copy.options.node_tls = &copy.tls.emplace(*tls);
   if (node->server) {
     copy.options.observer =
         &copy.observer.emplace(oracles_[workloads::DatacenterOf(original)], copy.host.ip());

@@ -20,6 +20,7 @@
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/oracles.h"
 #include "sim/pki.h"
+#include "sim/tls.h"
 #include "sim/world.h"
 
 namespace konsul::cluster {
@@ -44,6 +45,7 @@ class Copies {
 
     sim::Host& host;
     sim::Pki pki;
+    std::optional<sim::Tls> tls;
     node::Options options;
     std::optional<NodeObserver> observer;  // of a server
   };
