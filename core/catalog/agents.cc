@@ -219,7 +219,8 @@ bool Agents::MayTakeId(Instant now, const gossip::Profile& agent, const Node& ho
   const std::optional<gossip::Member> other = pool_.gossip().Find(holder.name);
   if (!other || other->profile->id != agent.id) return true;
   const bool is_up = gossip::IsUp(other->state);
-  if (!is_up && !shared_ids_.contains(agent.id)) return true;
+  const bool is_full = shared_ids_.size() >= kSharedIdsMax;
+  if ((!is_up || is_full) && !shared_ids_.contains(agent.id)) return !is_up;
   SharedId& shared =
       shared_ids_.try_emplace(agent.id, SharedId{holder.name, now, now}).first->second;
   if (absl::EqualsIgnoreCase(shared.first, agent.name)) return true;

@@ -54,6 +54,8 @@ class Agents {
   static constexpr Duration kRename = 15s;
   // How long the first holder of an ID can take it back from an agent with another name.
   static constexpr Duration kIdMemory = 1h;
+  // Beyond this many shared IDs, a further copy takes its ID as soon as the holder is down.
+  static constexpr size_t kSharedIdsMax = 65'536;
 
   // References outlive it. `reap`: how long a failed member stays.
   Agents(fiber::Scheduler& scheduler, Logger& logger, gossip::Pool& pool, state::TableStore& store,

@@ -38,6 +38,13 @@ class Slots(ClusterTest):
         self.end(ended)
         self.assertGreaterEqual(self.hold(stays, successor), 6)
 
+    def test_the_delay_applies_to_lists_of_up_to_64_kib(self):
+        for size, waits in (64 << 10, True), ((64 << 10) + 1, False):
+            ended, successor = self.contender("60s"), self.contender("60s")
+            self.write(json.dumps({"Holders": {ended: True}}).ljust(size).encode())
+            self.end(ended)
+            self.assertEqual(self.hold(successor) >= 6, waits, size)
+
     def test_other_writes_do_not_wait(self):
         holder, undelayed, waiter = self.contender("60s"), self.contender("0s"), self.contender("60s")
         self.hold(undelayed)
