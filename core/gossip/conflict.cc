@@ -44,6 +44,26 @@ void Gossip::Core::AskRival(const News& rival) {
   if (withholds) out.stream_ping = {rival.profile->address, ping, conflict->ends};
 }
 
+// A firewall or partition may separate a copy from its original, but not from the other members.
+void Gossip::Core::AskOthersForRival() {
+  if (!withholds || !conflict || conflict->others_asked) return;
+  const std::vector<Entry*> helpers = PickRandom(options.indirect_probes, [](const Entry& entry) {
+    return entry.member.state == State::kAlive;
+  });
+  conflict->others_asked = !helpers.empty();
+  for (const Entry* helper : helpers) {
+    Send(helper->member.profile->address,
+         PingRequest{conflict->seq, conflict->rival->name, conflict->rival->address});
+  }
+}
+
+void Gossip::Core::RivalHasOtherKey(uint32_t seq) {
+  if (!withholds || !conflict || conflict->seq != seq) return;
+  GiveUpName(*std::exchange(conflict, std::nullopt));
+  // The process may belong to another cluster, so the name is free once the pool says so.
+  is_copy = false;
+}
+
 void Gossip::Core::RivalAnswered() {
   const NameConflict settled = *std::exchange(conflict, std::nullopt);
   const bool is_senior = !withholds && SeniorityOf(*self) < SeniorityOf(*settled.rival);

@@ -111,6 +111,53 @@ TEST_F(ConflictTest, ARestartedNodeMayHaveMoved) {
   EXPECT_EQ(gossip_->counters().name_conflicts, 0);
 }
 
+// A node that has moved, and hears that its name and ID are still known at the old address.
+class MovedTest : public OneMemberTest {
+ protected:
+  void SetUp() override {
+    Start();
+    gossip_->Withhold(/*has_moved=*/true);
+    former_ = gossip_->self();
+    former_.address.host = "10.0.0.50";
+    former_.since_ms = kSince - 1;
+    for (const News& news : {MakeAlive(former_, 700), Alive(1, 10), Alive(2, 10)}) Hear(news);
+    const auto pings = TakeSent<Ping>();
+    ASSERT_THAT(pings, SizeIs(1));
+    seq_ = pings[0].second.seq;
+  }
+
+  Profile former_;
+  uint32_t seq_ = 0;
+};
+
+TEST_F(MovedTest, ACopyFindsItsOriginalThroughOtherMembers) {
+  EXPECT_FALSE(gossip_->Claim(now_));
+  EXPECT_FALSE(gossip_->Claim(now_));
+  Hear(Alive(1, 10));
+  const auto requests = TakeSent<PingRequest>();
+  ASSERT_THAT(requests, SizeIs(2));
+  EXPECT_EQ(requests[0].second.address, former_.address);
+  Receive(requests[0].first, Packet{Ack{requests[0].second.seq}, {}});
+  EXPECT_TRUE(gossip_->is_copy());
+}
+
+TEST_F(MovedTest, AProcessWithAnotherKeyKeepsTheNameUntilItHasFailed) {
+  gossip_->NoteOtherKey(now_, seq_ + 1);
+  EXPECT_FALSE(gossip_->name_taken_by().has_value());
+  gossip_->NoteOtherKey(now_, seq_);
+  Pass(5s);
+  EXPECT_TRUE(gossip_->name_taken_by().has_value());
+  Hear(Doubt(State::kFailed, former_, 700, "m1"));
+  EXPECT_FALSE(gossip_->name_taken_by().has_value());
+}
+
+TEST_F(MovedTest, TheNameMovesWhenNobodyReachesTheOldAddress) {
+  EXPECT_FALSE(gossip_->Claim(now_));
+  Pass(2s);
+  EXPECT_TRUE(gossip_->Claim(now_));
+  EXPECT_EQ(gossip_->Find("self")->profile->address, gossip_->self().address);
+}
+
 // ---- What rides on a packet (SWIM 4.1).
 
 TEST(BroadcastsTest, WhatWasSentLeastComesFirst) {

@@ -77,6 +77,7 @@ struct NameConflict {
   uint64_t incarnation = 0;  // the rival's
   uint32_t seq = 0;
   Instant ends;
+  bool others_asked = false;
 };
 
 // What is to be told of a member.
@@ -136,7 +137,9 @@ struct Gossip::Core {
   void TellBoth(Entry& entry, const News& claim);
   void TellClaimant(Entry& entry, const env::Endpoint& claimant);
   void AskRival(const News& rival);
+  void AskOthersForRival();
   void RivalAnswered();
+  void RivalHasOtherKey(uint32_t seq);
   void GiveUpName(const NameConflict& lost);
   void ReclaimName();
   void EndWithholding();

@@ -221,8 +221,13 @@ bool Gossip::withholds() const { return core_->withholds; }
 bool Gossip::is_copy() const { return core_->is_copy; }
 bool Gossip::Claim(Instant now) {
   core_->Advance(now);
+  core_->AskOthersForRival();
   core_->EndWithholding();
   return !core_->conflict.has_value();
+}
+void Gossip::NoteOtherKey(Instant now, uint32_t seq) {
+  core_->Advance(now);
+  core_->RivalHasOtherKey(seq);
 }
 
 absl::Status Gossip::Update(Instant now, Profile profile) {

@@ -69,6 +69,9 @@ class Gossip {
   // After merging another member's state. Ends Withhold, unless another node has the name. Returns
   // false while that node is being asked whether it is there.
   bool Claim(Instant now);
+  // The stream ping `seq` reached a process with another gossip key. During a key rotation, that
+  // can be this node's original.
+  void NoteOtherKey(Instant now, uint32_t seq);
 
   // This node has other tags, another address or role from now on. InvalidArgument when the profile
   // exceeds a limit, or has another name or id.

@@ -347,8 +347,13 @@ absl::Status Driver::PingByStream(const StreamPing& probe) {
   KONSUL_ASSIGN_OR_RETURN(auto stream, env_.network.Dial(probe.to, probe.deadline));
   Link link(std::move(stream), keyring_, probe.deadline);
   KONSUL_RETURN_IF_ERROR(link.Send(Ping{probe.ping.seq, PingName(probe.ping.name)}));
-  KONSUL_ASSIGN_OR_RETURN(const Message reply, link.Receive());
-  if (!std::holds_alternative<Ack>(reply)) return absl::InvalidArgumentError("not an ack");
+  const absl::StatusOr<Message> reply = link.Receive();
+  if (absl::IsPermissionDenied(reply.status())) {
+    gossip_.NoteOtherKey(Now(), probe.ping.seq);
+    WakeIfNeeded();
+  }
+  KONSUL_RETURN_IF_ERROR(reply.status());
+  if (!std::holds_alternative<Ack>(*reply)) return absl::InvalidArgumentError("not an ack");
   gossip_.Receive(Now(), probe.to, {Ack{probe.ping.seq}, {}});
   WakeIfNeeded();
   // A member behind a gateway gets its datagrams over TCP too.
