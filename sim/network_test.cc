@@ -368,6 +368,20 @@ TEST_F(NetworkTest, AConnectionThatIsForgottenWithinItsHandshakeReachesTheListen
   EXPECT_EQ(net_.open_connections(), 0u);
 }
 
+TEST_F(NetworkTest, AHostThatLosesPowerWithinAHandshakeKeepsNoConnection) {
+  net_.SetLatency(c_, s_, {.base = 50ms, .jitter = Duration(1), .tail_max = Duration(1)});
+  net_.SetLatency(s_, c_, {.base = 50ms, .jitter = Duration(1), .tail_max = Duration(1)});
+  bool established = false;
+  Talk([&](env::Env&, env::Stream&) { established = true; });
+  while (net_.open_connections() == 0) world_.RunFor(1ms);
+  world_.RunFor(70ms);
+  server_.PowerLoss();
+  net_.Cut(c_, s_);
+  world_.RunFor(1h);
+  EXPECT_TRUE(established);
+  EXPECT_EQ(net_.open_connections(), 0u);
+}
+
 TEST_F(NetworkTest, ANarrowLinkHoldsTheWriterBackAndLetsGoWhenItIsWide) {
   Time written;
   Talk([&](env::Env& env, env::Stream& stream) {

@@ -98,7 +98,8 @@ void StreamLayer::OnSynAck(Connection& c, ConnectionId id) {
     return;
   }
   c.established = true;
-  c.side[1].open = true;  // though nobody has accepted it, or even heard of it, yet
+  // Nobody has accepted it, or even heard of it, yet. Without a listener, nobody would close it.
+  c.side[1].open = listeners_[c.side[1].host.value - 1].Find(c.side[1].local) != nullptr;
   Record(c, 0, EventKind::kDial, id.Pack(0), "established");
   Enqueue(c, id, 0, SegmentKind::kEstablish, 0);
   if (c.side[0].user != nullptr) c.side[0].user->Established();
