@@ -23,7 +23,6 @@ bool ServerImpl::HasMoved() const {
 }
 
 absl::Status ServerImpl::CheckClaim(const Introduction& peer) {
-  if (fence_ == Fence::kCopy) return absl::FailedPreconditionError(WhyFenced());
   if (transport_ == nullptr) return absl::OkStatus();
   const std::optional<KnownPeers::Holder> holder = known_peers_.Claim(
       peer.id, peer.address, peer.instance, transport_->IsConnected(peer.id), env_.clock.Now());

@@ -138,6 +138,8 @@ bool ServerImpl::KnowsOfUs(const Introduction& peer) const {
 }
 
 absl::Status ServerImpl::OnIntroduction(const Introduction& peer) {
+  // This comes first: a fenced copy that claimed its ID could fence its original, too.
+  if (fence_ == Fence::kCopy) return absl::FailedPreconditionError(WhyFenced());
   KONSUL_RETURN_IF_ERROR(CheckPeer(peer));
   KONSUL_RETURN_IF_ERROR(CheckClaim(peer));
   if (IsClusterNew() && KnowsOfUs(peer)) view_.Add(peer, env_.clock.Now());
