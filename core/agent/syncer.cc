@@ -376,11 +376,14 @@ void Syncer::KeepTelling() {
         env_.logger.Warn("agent", "cannot sync this agent's services to the catalog",
                          {{"error", status.message()}});
       }
+      // Agents that retried together would overload the leader again, and the same ones would lose.
+      const Duration pause =
+          absl::IsResourceExhausted(status) ? env::Jitter(retry, random_) : retry;
       const uint64_t noted = state_.change_count();
       status = env_.Sleep(kRetryMin);
       // Whoever changes something waits for a try of its own.
       if (status.ok() && state_.change_count() == noted) {
-        status = state_.changed.Wait(env_.After(retry - kRetryMin));
+        status = state_.changed.Wait(env_.After(pause - kRetryMin));
       }
     }
     if (absl::IsCancelled(status)) return;

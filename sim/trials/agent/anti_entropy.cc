@@ -105,9 +105,11 @@ class Episode : SyncMonitor {
     FullSync();
     early_reads_ = true;
     std::optional<Register> lost;
+    const bool is_overload = OneIn(2);
     failure_ = [&](const Register* add, auto*, const Token&) {
       if (add != nullptr) lost = *add;
-      return absl::UnavailableError("no leader");
+      return is_overload ? absl::ResourceExhaustedError("no leader with room")
+                         : absl::UnavailableError("no leader");
     };
     calls_.clear();
     SetCheck("ttl", "");
@@ -116,10 +118,16 @@ class Episode : SyncMonitor {
     run_.Note("outage of ", ToMillis(length), " ms");
     Sleep(length);
     Duration pause = Syncer::kRetryMin;
+    bool has_jitter = false;
     for (size_t i = 1; i < calls_.size(); ++i, pause = std::min(2 * pause, Syncer::kRetryMax)) {
-      run_.Expect(std::chrono::abs(calls_[i] - calls_[i - 1] - pause) < kSoon, "sync-backoff",
-                  "retry ", i, " after ", ToMillis(calls_[i] - calls_[i - 1]), " ms");
+      const Duration took = calls_[i] - calls_[i - 1];
+      const Duration least = is_overload ? std::max(pause / 2, Syncer::kRetryMin) : pause;
+      run_.Expect(took > least - kSoon && took < pause + kSoon, "sync-backoff", "retry ", i,
+                  " after ", ToMillis(took), " ms");
+      has_jitter |= took <= pause - kSoon;
     }
+    run_.Expect(has_jitter || !is_overload || length < 40s, "sync-backoff",
+                "retries after an overload have no jitter");
     run_.Expect((Logged("no leader") > 0) == (length == 40s), "sync-log",
                 "only long outages are logged");
     if (OneIn(2)) {
