@@ -283,10 +283,9 @@ absl::StatusOr<std::string> Session::Follow(absl::string_view id, const graphql:
       } else {
         follower.Fail();
         if (!give_up) give_up = env_.After(kRetryTimeout);
-        // An election causes no error, so the client has to learn of one unless it accepts old
-        // data.
+        // An election causes no error response, so the client has to learn of one.
         const bool transient =
-            known && loader.first_is_stale() && absl::IsUnavailable(loader.first().status());
+            known && loader.may_retry_first() && absl::IsUnavailable(loader.first().status());
         if (!transient || env_.clock.Now() > *give_up) return ErrorMessage(id, result);
       }
     }

@@ -92,7 +92,7 @@ graphql::Resolved Loader::Send(http::Request request) {
     ++budget_.requests;
     // An idle subscription must hold no reply memory.
     if (index_ == 0) KONSUL_RETURN_IF_ERROR(memory_.Add(key.size()));
-    if (responses_.empty()) first_is_stale_ = request.HasQuery("stale");
+    if (responses_.empty()) may_retry_first_ = request.HasQuery("stale");
     uint64_t index = 0;
     found = responses_.emplace(key, Exchange(std::move(request), index)).first;
     if (responses_.size() == 1) first_ = index;
@@ -135,7 +135,10 @@ absl::StatusOr<json::value> Loader::Read(http::Response& response) {
   if (budget_.read_bytes > Budget::kReadBytesMax) return ReadTooMuch();
   if (absl::IsCancelled(gathered) || absl::IsResourceExhausted(gathered)) return gathered;
   // The stream broke. Its own code, such as Aborted, would mean something else to the executor.
-  if (!gathered.ok()) return absl::UnavailableError(gathered.message());
+  if (!gathered.ok()) {
+    if (responses_.empty()) may_retry_first_ = true;
+    return absl::UnavailableError(gathered.message());
+  }
   const bool rolled_back =
       response.status == 409 && absl::StartsWith(response.body, R"({"Results")");
   if (response.status != 200 && !rolled_back) return StatusOf(response);

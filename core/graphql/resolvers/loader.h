@@ -76,7 +76,8 @@ class Loader final : public graphql::Context {
   }
   // X-Consul-Index of the first request, 0 if it had none, or its error.
   const absl::StatusOr<uint64_t>& first() const { return first_; }
-  bool first_is_stale() const { return first_is_stale_; }
+  // The first request accepts old data, or its response broke off, as in an ordinary failover.
+  bool may_retry_first() const { return may_retry_first_; }
 
  private:
   absl::StatusOr<boost::json::value> Exchange(http::Request request, uint64_t& index);
@@ -91,7 +92,7 @@ class Loader final : public graphql::Context {
   uint64_t index_ = 0;
   Duration wait_{};
   absl::StatusOr<uint64_t> first_;
-  bool first_is_stale_ = false;
+  bool may_retry_first_ = false;
   std::map<std::string, absl::StatusOr<boost::json::value>> responses_;
 };
 
