@@ -146,7 +146,8 @@ class Episode : SyncMonitor {
     failure_ = nullptr;
     const Instant late = calls_.back() + Syncer::kLate;
     Within(length < 1s && spare_writes_ == 0 ? Syncer::kRetryMin : Syncer::kRetryMax);
-    if (!lost) return;
+    // Jitter can put the last failure so early that the time for late writes has passed.
+    if (!lost || Now() + kSoon >= late) return;
     lost->checks[0].notes = "late";
     catalog_.Apply(*lost).IgnoreError();
     Within(late - Now());
