@@ -47,6 +47,13 @@ absl::Status DeleteFile(const env::Env& env) {
   return env.disk.SyncDir(kDirectory);
 }
 
+// The evidence that the cluster goes on without a recovery here, or empty if there is none.
+absl::string_view WhyObsolete(const server::ServerStats& self) {
+  if (self.removed) return "it was removed from the cluster";
+  if (self.is_copy) return "it is a copy of another server";
+  return self.leader == NodeId() ? "" : "the cluster has a leader";
+}
+
 // The members to force, or the reason why this server does not recover now.
 absl::StatusOr<std::vector<ForcedVoter>> Decide(const env::Env& env, server::Server& server,
                                                 const std::vector<ListedPeer>& listed,
@@ -128,12 +135,12 @@ std::vector<ForcedVoter> AwaitRecovery(const env::Env& env, server::Server& serv
   std::string logged;
   while (env.Sleep(kInterval).ok()) {
     auto members = Decide(env, server, listed, alias);
-    if (server.raft_status().leader != NodeId()) {
+    if (const absl::string_view why = WhyObsolete(server.Stats()); !why.empty()) {
       const absl::Status deleted = DeleteFile(env);
       env.logger.Warn("recovery",
-                      absl::StrCat("the cluster has a leader, so this server does not apply "
-                                   "raft/peers.json; ",
-                                   deleted.ok() ? "the file was deleted" : deleted.message()));
+                      absl::StrCat("this server does not apply raft/peers.json, because ", why,
+                                   "; ", deleted.ok() ? "the file was deleted" : deleted.message(),
+                                   ". To force a recovery anyway, see `konsul recover -h`"));
       break;
     }
     if (env.clock.Now() < earliest) continue;

@@ -32,8 +32,8 @@ absl::StatusOr<std::vector<ListedPeer>> ParsePeers(absl::string_view text);
 absl::StatusOr<std::vector<ListedPeer>> ReadPeersFile(const env::Env& env);
 
 // Suspends until this server must recover, and returns the members for Recover. Returns none when
-// cancelled, and after deleting the file once the cluster has a leader. Logs what it waits for.
-// `alias` is this server's configured node_id.
+// cancelled, and after deleting the file once the cluster has a leader, or this server was removed
+// or is a copy. Logs what it waits for. `alias` is this server's configured node_id.
 std::vector<ForcedVoter> AwaitRecovery(const env::Env& env, server::Server& server,
                                        const std::vector<ListedPeer>& listed,
                                        absl::string_view alias);

@@ -51,6 +51,7 @@ struct ServerStats {
   std::string name;
   ClusterId cluster;
   bool removed = false;  // from the cluster, as far as it knows
+  bool is_copy = false;  // of a server that it has found running
   raft::Role role = raft::Role::kFollower;
   Term term;
   NodeId leader;

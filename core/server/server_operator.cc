@@ -174,6 +174,7 @@ ServerStats ServerImpl::Stats() const {
   stats.name = options_.name;
   stats.cluster = options_.cluster;
   stats.removed = WasRemoved();
+  stats.is_copy = fence_ == Fence::kCopy;
   stats.role = status.role;
   stats.term = status.term;
   stats.leader = status.leader;

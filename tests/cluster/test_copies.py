@@ -29,6 +29,19 @@ class Copies(ClusterTest):
     def wait_for_log(self, node, text):
         wait_until(f"{node.host} to log {text!r}", lambda: text in node.log())
 
+    def list_only_itself(self, server):
+        file = pathlib.Path(server.data, "raft/peers.json")
+        file.parent.mkdir(exist_ok=True)
+        file.write_text(json.dumps([server.rpc_address()]))
+        return file
+
+    def assert_does_not_recover(self, server, reason):
+        file = self.list_only_itself(server)
+        server.start()
+        wait_until("the file to be deleted", lambda: not file.exists())
+        self.wait_for_log(server, f"does not apply raft/peers.json, because {reason}")
+        self.assertEqual(server.api.request("PUT", "/v1/kv/a", b"2").status, 500)
+
     def assert_reported(self, cluster, original, clone):
         self.wait_for_log(clone, "was a data directory copied?")
         for node in (original, cluster.wait_for_leader()):
@@ -56,6 +69,8 @@ class Copies(ClusterTest):
         time.sleep(3)
         self.assertIsNone(clone.api.leader())
         self.assertEqual(clone.api.request("PUT", "/v1/kv/a", b"1").status, 500)
+        clone.kill()
+        self.assert_does_not_recover(clone, "it is a copy of another server")
         self.assertEqual(members(), before)
         original.start()
         cluster.wait_until_caught_up()
@@ -188,11 +203,12 @@ class Copies(ClusterTest):
         survivor, *old = cluster
         for server in cluster:
             server.kill()
-        file = pathlib.Path(survivor.data, "raft/peers.json")
-        file.parent.mkdir(exist_ok=True)
-        file.write_text(json.dumps([survivor.rpc_address()]))
+        self.list_only_itself(survivor)
         survivor.start()
         wait_until("the recovery", lambda: survivor.put("a", b"1"))
+        # The file of an abandoned attempt at recovery.
+        self.assert_does_not_recover(old[0], "it was removed from the cluster")
+        old[0].kill()
         for _ in range(2):
             for server in old:
                 server.start()
