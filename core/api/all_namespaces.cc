@@ -53,8 +53,7 @@ absl::Status Gather(Node& root, http::Response& response, size_t room) {
                                             " MiB; request one namespace at a time"));
 }
 
-Answer Concatenate(Node& root, const http::Request& request, AnswerPart part, uint64_t& index) {
-  http::Request each = request;
+Answer Concatenate(Node& root, http::Request each, AnswerPart part, uint64_t& index) {
   each.parked = nullptr;
   std::erase_if(each.query, [](const auto& one) { return one.key == "index"; });
   std::vector<std::string> names =
@@ -120,7 +119,10 @@ Answer AnswerOrPoll(const Endpoint& endpoint, Node& root, const http::Request& r
   if (quorum != nullptr) KONSUL_RETURN_IF_ERROR(quorum->Check());
   if (!waits || !unchanged) {
     uint64_t index = 0;
-    KONSUL_ASSIGN_OR_RETURN(http::Response response, Concatenate(root, request, part, index));
+    http::Request each = request;
+    each.part_of_wait |= read.index > 0;
+    KONSUL_ASSIGN_OR_RETURN(http::Response response,
+                            Concatenate(root, std::move(each), part, index));
     if (!waits || index == 0 || index > read.index) return response;
   }
   polling->applied = applied;

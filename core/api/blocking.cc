@@ -58,8 +58,9 @@ absl::StatusOr<std::unique_ptr<FrozenTables>> Freeze(Node& node, const ReadOptio
   BlockingQuery* blocking = options.blocking;
   if (blocking != nullptr) blocking->Begin();
   // A lock holder waits with a blocking query, and after an error retries with consistent reads.
+  const bool waits = blocking != nullptr || options.part_of_wait;
   const bool needs_quorum = options.consistency == Consistency::kConsistent ||
-                            (options.consistency == Consistency::kDefault && blocking != nullptr);
+                            (options.consistency == Consistency::kDefault && waits);
   Quorum* const quorum = needs_quorum ? Quorum::Of(node) : nullptr;
   const auto barrier = [&](Consistency consistency) {
     meta.consistency = consistency;

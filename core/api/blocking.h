@@ -37,6 +37,7 @@ struct ReadOptions {
   // With kStale: how old the state may be at most; beyond, the leader is asked after all. 0: any
   // age.
   Duration stale_max{};
+  bool part_of_wait = false;  // as in http::Request
 };
 
 // A server whose state is older than its last contact with the leader by more than this reports the

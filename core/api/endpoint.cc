@@ -124,6 +124,7 @@ Answer HandleWithQuorum(const Endpoint& endpoint, Call& call) {
 
 Answer Run(const Endpoint& endpoint, Call& call, bool deferred) {
   if (endpoint.reads == Reads::kNothing) return Handle(endpoint, call);
+  call.read.part_of_wait = call.request.part_of_wait;
   if (endpoint.reads == Reads::kConsistency) {
     KONSUL_ASSIGN_OR_RETURN(call.read.consistency, ParseConsistency(call.request));
     return HandleWithQuorum(endpoint, call);

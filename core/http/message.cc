@@ -123,6 +123,7 @@ void Request::Clear() {
   body.clear();
   upload = nullptr;
   agent.clear();
+  part_of_wait = false;
   name_space.clear();
   parked.reset();
 }

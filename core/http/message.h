@@ -135,6 +135,8 @@ struct Request {
   // The node whose agent hands on what it was asked; empty: none does. Unused in a client.
   std::string agent;
   bool forwarded = false;  // by a client agent, which may have no name
+  // Made by the node for a read that waits, and so it fails as soon as the quorum is lost.
+  bool part_of_wait = false;
   // Set for the handler: the namespace that it runs in, or empty if responses omit it.
   mutable std::string name_space = {};
   // What the handler left when it was given this request before; null the first time.

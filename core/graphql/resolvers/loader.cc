@@ -105,6 +105,7 @@ graphql::Resolved Loader::Send(http::Request request) {
 absl::StatusOr<json::value> Loader::Exchange(http::Request request, uint64_t& index) {
   const env::Env& env = backend_.env;
   const bool reads = request.method == "GET", blocks = index_ != 0;
+  request.part_of_wait = wait_ > Duration::zero();
   if (blocks) {
     request.query.push_back({"index", absl::StrCat(std::exchange(index_, 0))});
     request.query.push_back({"wait", absl::StrCat(ToMillis(wait_), "ms")});
