@@ -91,6 +91,37 @@ class LostQuorum(ClusterTest):
         wait_until("a write", lambda: survivor.put("job", b"2"))
         self.assertEqual([each.result(DEADLINE)[0] for each in stale.values()], [200, 200])
 
+    def test_a_query_of_all_namespaces_fails_while_it_rereads(self):
+        cluster, _ = self.start()
+        leader = cluster.wait_for_leader()
+        reads = self.wait_on([leader], ["/v1/health/service/web?ns=*&index={}"])
+        # The query looks once a second, so it notices this write only after the quorum is lost.
+        time.sleep(0.2)
+        self.assertTrue(leader.put("job", b"2"))
+        for server in cluster:
+            if server is not leader:
+                server.kill()
+        self.assert_fail_soon(reads, time.monotonic())
+
+    def test_cached_certificates_are_served_but_marked_without_a_quorum(self):
+        cluster, agent = self.start()
+
+        def wait_for_marks(*marks):
+            for node in (cluster[0], agent):
+                for path in ("roots", "leaf/web"):
+                    def is_marked(node=node, path=path):
+                        reply = node.api.request("GET", f"/v1/agent/connect/ca/{path}")
+                        names = ("X-Consul-KnownLeader", "X-Consul-Effective-Consistency")
+                        return reply.status == 200 and tuple(reply.headers[name] for name in names) == marks
+                    wait_until(f"{path} on {node.name} to have {marks}", is_marked)
+
+        wait_for_marks("true", "leader")
+        for server in cluster.servers[1:]:
+            server.kill()
+        wait_for_marks("false", "stale")
+        cluster[1].start()
+        wait_for_marks("true", "leader")
+
     def test_waiting_reads_fail_on_an_agent_whose_servers_are_silent(self):
         cluster, agent = self.start()
         reads = self.wait_on([agent, self.agent_with_slow_timing(cluster)], WAITING)

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -51,7 +52,7 @@ absl::StatusOr<Leaves*> LeavesOf(const Call& call) {
 }
 
 // A blocking query outlasts failed attempts, so that its client has the item as soon as it exists.
-Answer ServeOrPark(Call& call, Leaves::Item& item) {
+Answer ServeOrPark(Call& call, const Leaves& leaves, Leaves::Item& item) {
   KONSUL_ASSIGN_OR_RETURN(const api::ReadParameters read, api::ParseRead(call.request));
   const env::Env& env = call.node.env;
   auto parked = std::dynamic_pointer_cast<ParkedFetch>(call.request.parked);
@@ -66,7 +67,13 @@ Answer ServeOrPark(Call& call, Leaves::Item& item) {
   const bool is_over = parked->answer_now || env.clock.Now() >= parked->until;
   if (item.usable && (is_over || item.index != read.index)) {
     http::Response response = ValueReply(call.request, item.value);
-    api::SetReadHeaders({.index = Index(item.index), .known_leader = true}, response);
+    const std::optional<Duration> outage = leaves.Outage();
+    api::SetReadHeaders(
+        {.index = Index(item.index),
+         .consistency = outage ? server::Consistency::kStale : server::Consistency::kDefault,
+         .known_leader = !outage,
+         .last_contact = outage.value_or(Duration::zero())},
+        response);
     response.headers.Set("X-Cache", is_first ? "HIT" : "MISS");
     response.headers.Set("Cache-Control", "no-store");
     return response;
@@ -86,7 +93,7 @@ Answer ServeOrPark(Call& call, Leaves::Item& item) {
 
 Answer Roots(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(Leaves* const leaves, LeavesOf(call));
-  return ServeOrPark(call, leaves->Roots(call.request.parked == nullptr));
+  return ServeOrPark(call, *leaves, leaves->Roots(call.request.parked == nullptr));
 }
 
 // The permission is checked before each evaluation.
@@ -112,7 +119,7 @@ Answer Leaf(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(
       Leaves::Item* const leaf,
       leaves->Leaf(subject, api::TokenOf(call.request), holder, call.request.parked == nullptr));
-  return ServeOrPark(call, *leaf);
+  return ServeOrPark(call, *leaves, *leaf);
 }
 
 }  // namespace

@@ -117,11 +117,15 @@ Leaves::Item& Leaves::Roots(bool hurry) {
   return roots_;
 }
 
+std::optional<Duration> Leaves::Outage() const {
+  if (!failing_since_) return std::nullopt;
+  return env_.clock.Now() - *failing_since_;
+}
+
 // From the leader: the roots of a lagging server could take back a rotation.
 void Leaves::FollowRoots() {
   client::Follower follower(
       env_, {.backoff = {kBackoffMin, kBackoffMax}, .jitter = env_.random.Fork("ca-roots")});
-  bool failing = false;
   do {
     http::Request request{.path = "/v1/connect/ca/roots"};
     follower.Prepare(request.query);
@@ -129,14 +133,15 @@ void Leaves::FollowRoots() {
     if (env_.scheduler.cancelled()) return;
     if (response.status == 200 && TakeRoots(response, client::IndexOf(response))) {
       follower.Take(response);
-      failing = false;
+      failing_since_.reset();
     } else {
       follower.Fail();
       ++roots_.failures;
       roots_.error = http::Response::Text(
           500, response.status == 200 ? "the CA has no active root" : response.body);
       roots_.changed.WakeAll();
-      if (!std::exchange(failing, true)) {
+      if (!failing_since_) {
+        failing_since_ = env_.clock.Now();
         env_.logger.Warn("ca", "cannot read the CA roots; retrying",
                          {{"error", roots_.error.body}});
       }

@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -59,6 +60,8 @@ class Leaves {
 
   // With `hurry`, an item that is not usable is fetched without waiting for the backoff to end.
   Item& Roots(bool hurry);
+  // How long the roots could not be read from the leader; nullopt unless the last attempt failed.
+  std::optional<Duration> Outage() const;
   // The caller has checked that `token` may have this leaf; it may be used for renewals.
   // ResourceExhausted if there is no room, and no leaf that this caller may evict.
   absl::StatusOr<Item*> Leaf(const Subject& subject, const std::string& token,
@@ -122,6 +125,7 @@ class Leaves {
   const api::Mesh& mesh_;
   env::Random random_;
   Item roots_;
+  std::optional<Instant> failing_since_;  // of the attempts to read the roots
   std::string active_root_;
   std::set<std::string> root_ids_;
   http::Shares slots_{"leaf certificates", kLeavesMax};
