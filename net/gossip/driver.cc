@@ -32,6 +32,12 @@ std::string ClusterOf(const Profile& profile) {
   return tag == profile.tags.end() ? "" : tag->second;
 }
 
+// In a ping, this tells a member from its namesake in another cluster.
+std::string NameWithId(const Profile& profile) {
+  return absl::StrCat(absl::Hex(HolderOf(profile.id)), "/", profile.name)
+      .substr(0, Profile::kNameMax);
+}
+
 bool AreStrangers(const std::string& cluster, const std::string& other) {
   return !cluster.empty() && !other.empty() && cluster != other;
 }
@@ -88,9 +94,7 @@ void Driver::WakeIfNeeded() {
 
 std::string Driver::PingName(const std::string& member) const {
   const std::optional<Member> known = options_.pings_by_id ? gossip_.Find(member) : std::nullopt;
-  if (!known) return member;
-  return absl::StrCat(absl::Hex(HolderOf(known->profile->id)), "/", member)
-      .substr(0, Profile::kNameMax);
+  return known ? NameWithId(*known->profile) : member;
 }
 
 void Driver::Dispatch(Ready ready, env::DatagramSocket& socket, fiber::Group& fibers) {
@@ -306,8 +310,9 @@ void Driver::Answer(std::unique_ptr<env::Stream> stream) {
 absl::Status Driver::Converse(Link& link) {
   KONSUL_ASSIGN_OR_RETURN(Message message, link.Receive());
   if (const auto* ping = std::get_if<Ping>(&message)) {
-    const bool is_meant = ping->name == PingName(gossip_.self().name) && !gossip_.name_taken_by();
-    return is_meant ? link.Send(Ack{ping->seq}) : absl::OkStatus();
+    const Profile& self = gossip_.self();
+    const bool is_meant = ping->name == PingName(self.name) || ping->name == NameWithId(self);
+    return is_meant && !gossip_.name_taken_by() ? link.Send(Ack{ping->seq}) : absl::OkStatus();
   }
   if (const auto* request = std::get_if<KeyRequest>(&message)) {
     // A shared keyring is changed only through the pool that owns it.
@@ -343,17 +348,22 @@ void Driver::Merge(std::vector<News> state, const std::string& cluster) {
   WakeIfNeeded();
 }
 
-absl::Status Driver::PingByStream(const StreamPing& probe) {
+absl::Status Driver::AwaitAck(const StreamPing& probe) {
   KONSUL_ASSIGN_OR_RETURN(auto stream, env_.network.Dial(probe.to, probe.deadline));
   Link link(std::move(stream), keyring_, probe.deadline);
   KONSUL_RETURN_IF_ERROR(link.Send(Ping{probe.ping.seq, PingName(probe.ping.name)}));
-  const absl::StatusOr<Message> reply = link.Receive();
-  if (absl::IsPermissionDenied(reply.status())) {
+  KONSUL_ASSIGN_OR_RETURN(const Message reply, link.Receive());
+  if (std::holds_alternative<Ack>(reply)) return absl::OkStatus();
+  return absl::InvalidArgumentError("not an ack");
+}
+
+absl::Status Driver::PingByStream(const StreamPing& probe) {
+  const absl::Status acked = AwaitAck(probe);
+  if (absl::IsPermissionDenied(acked)) {
     gossip_.NoteOtherKey(Now(), probe.ping.seq);
     WakeIfNeeded();
   }
-  KONSUL_RETURN_IF_ERROR(reply.status());
-  if (!std::holds_alternative<Ack>(*reply)) return absl::InvalidArgumentError("not an ack");
+  KONSUL_RETURN_IF_ERROR(acked);
   gossip_.Receive(Now(), probe.to, {Ack{probe.ping.seq}, {}});
   WakeIfNeeded();
   // A member behind a gateway gets its datagrams over TCP too.
@@ -367,8 +377,29 @@ absl::Status Driver::PingByStream(const StreamPing& probe) {
   return absl::OkStatus();
 }
 
+// The member that a copy joins may not have heard of the original, as while a pool forms.
+absl::Status Driver::LookForOriginal() {
+  if (!previous_address_ || !gossip_.withholds()) return absl::OkStatus();
+  Profile original = gossip_.self();
+  original.address = *previous_address_;
+  original.since_ms = 0;  // unknown
+  const Instant deadline = env_.After(options_.protocol.probe_timeout);
+  if (AwaitAck({original.address, Ping{0, NameWithId(original)}, deadline}).ok()) {
+    const News news{.name = original.name,
+                    .holder = HolderOf(original.id),
+                    .incarnation = 1,
+                    .from = "",
+                    .profile = std::make_shared<const Profile>(original)};
+    Merge({news}, ClusterOf(gossip_.self()));
+    while (!gossip_.Claim(Now())) KONSUL_RETURN_IF_ERROR(env_.Sleep(kClaimPause));
+  }
+  previous_address_.reset();
+  return absl::OkStatus();
+}
+
 // A node that withholds its own news listens first, and speaks in a second exchange.
 absl::Status Driver::Exchange(const env::Endpoint& with) {
+  KONSUL_RETURN_IF_ERROR(LookForOriginal());
   const bool listens = gossip_.withholds();
   KONSUL_RETURN_IF_ERROR(ExchangeOnce(with));
   if (!listens) return absl::OkStatus();

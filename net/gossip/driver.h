@@ -133,6 +133,11 @@ class Driver final : public Pool {
   absl::Status CheckState(absl::Span<const News> state) const;  // the same; suspends
 
   // Suspends until the pool is found again.
+  // Saves the present address if there is none.
+  std::string LoadFirstAddress();
+  // Gives up the name if a node with this one's name and ID runs at its previous address.
+  absl::Status LookForOriginal();
+  absl::Status AwaitAck(const StreamPing& probe);
   void Rejoin();
   void KeepPeers();
   std::vector<std::string> PeersToKeep() const;  // suspends
@@ -162,6 +167,7 @@ class Driver final : public Pool {
   fiber::Mutex files_;
   std::vector<std::string> saved_peers_;
   std::optional<std::vector<std::string>> loaded_peers_;
+  std::optional<env::Endpoint> previous_address_;  // until it was asked for an original
   bool leaving_ = false;
   Instant report_due_ = Instant::Past();
 

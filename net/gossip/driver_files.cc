@@ -25,6 +25,8 @@ constexpr absl::string_view kLeftLine = "#left ";
 constexpr absl::string_view kFormerLine = "#former ";
 // Of the file with the name under which this client agent found itself to be a copy.
 constexpr char kCopySuffix[] = ".copy";
+// Of the file with the node's address at its first start, which counts until `kSelfLine` is saved.
+constexpr char kFirstSuffix[] = ".first";
 // Of the file with the last `encrypt` key, which stays in use when the setting is removed.
 constexpr char kConfiguredSuffix[] = ".configured";
 // After a key rotation, Consul has the current keys only here.
@@ -57,9 +59,22 @@ void Driver::LoadPeers() {
     }
   }
   if (!rejoins) loaded_peers_->clear();
-  if (options_.checks_name && address != gossip_.self().address.ToString()) {
-    gossip_.Withhold(/*has_moved=*/!address.empty());
-  }
+  const std::string own = gossip_.self().address.ToString();
+  if (!options_.checks_name || address == own) return;
+  gossip_.Withhold(/*has_moved=*/!address.empty());
+  if (address.empty()) address = LoadFirstAddress();
+  const auto previous = env::Endpoint::Parse(address);
+  if (address != own && previous.ok()) previous_address_ = *previous;
+}
+
+std::string Driver::LoadFirstAddress() {
+  const std::string path = options_.peers_file + kFirstSuffix;
+  const auto lines = ReadLines(env_.disk, path);
+  if (lines.ok() && !lines->empty()) return lines->front();
+  std::string own = gossip_.self().address.ToString();
+  const absl::Status saved = WriteLines(env_.disk, path, {own});
+  if (!saved.ok()) env_.logger.Warn("gossip", saved.message());
+  return own;
 }
 
 // Otherwise it would take its original's place whenever it starts while that one is down.
