@@ -14,7 +14,7 @@ std::vector<workloads::Machine> ClusterProvisioner::Machines() const {
                         !server->deployed() ? State::kSpare
                         : server->broken()  ? State::kBroken
                                             : State::kDeployed,
-                        server->observer().id()});
+                        server->observer().id(), server->rollbacks()});
   }
   return machines;
 }

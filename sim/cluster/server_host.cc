@@ -188,6 +188,7 @@ void ServerHost::Rebuild(checkers::StateDigest& oracle) {
 void ServerHost::RollBack(const sim::DiskImage& image) {
   host_.disk().Restore(image);
   observer_.RolledBack();
+  ++rollbacks_;
 }
 
 bool ServerHost::rejoining() {

@@ -96,6 +96,7 @@ class ServerHost {
   bool RestoreBackup();
   // Puts back an image of this server's own disk. The machine must be without power.
   void RollBack(const sim::DiskImage& image);
+  uint64_t rollbacks() const { return rollbacks_; }
   // It may lack entries that were acknowledged in its name, up to `last`: it is rejoining until it
   // knows a leader and has applied them.
   void AwaitRejoin(Index last) { rejoins_at_ = last; }
@@ -114,6 +115,7 @@ class ServerHost {
   const std::string tables_path_;
   uint32_t version_ = 0;
   uint64_t lives_ = 0;  // how often it was deployed
+  uint64_t rollbacks_ = 0;
   bool deployed_ = false;
   bool serving_ = false;
   bool asked_to_stop_ = false;

@@ -133,10 +133,21 @@ class Operator {
     return true;
   }
 
+  // An image from before a leave brings back a removed server, which needs an operator.
+  bool ForgotItsLeave(const Members& members, const Machine& machine) const {
+    const auto left = rollbacks_at_leave_.find(machine.id);
+    return machine.state == Machine::State::kDeployed && left != rollbacks_at_leave_.end() &&
+           machine.rollbacks > left->second && Find(members, machine.id) == nullptr;
+  }
+
   // One step of what has to be done before anything else; false when there is nothing.
   bool Repair(const Members& members) {
     const std::vector<Machine> machines = machines_.Machines();
     for (const Machine& machine : machines) {
+      if (ForgotItsLeave(members, machine)) {
+        machines_.Retire(machine.name);
+        return true;
+      }
       const bool leaving = machine.id != NodeId(0) && leaving_.contains(machine.id);
       const bool broken = machine.state == Machine::State::kBroken;
       if (machine.state == Machine::State::kSpare || !(leaving || broken)) continue;
@@ -274,6 +285,7 @@ class Operator {
     const std::optional<Machine> machine = Dispensable(members);
     if (!machine.has_value()) return;
     context_.servers_changed = context_.Now();
+    rollbacks_at_leave_[machine->id] = machine->rollbacks;
     Count(machine->name, "leave", client_.Leave(machine->http));
     context_.servers_changed = context_.Now();
     machines_.Restart(machine->name);
@@ -331,6 +343,7 @@ class Operator {
   size_t given_ = 0;  // position in spec_.turns
   // Servers whose removal was asked for, without an answer that it is done.
   std::map<NodeId, std::string> leaving_;
+  std::map<NodeId, uint64_t> rollbacks_at_leave_;
 };
 
 }  // namespace

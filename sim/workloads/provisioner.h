@@ -21,7 +21,8 @@ struct Machine {
   env::Endpoint http;
   env::Endpoint rpc;
   State state = State::kSpare;
-  NodeId id;  // of the server on it, as far as it has shown itself; else 0
+  NodeId id;               // of the server on it, as far as it has shown itself; else 0
+  uint64_t rollbacks = 0;  // how often its disk was replaced with an earlier image
 };
 
 // Callable from fibers: what was asked for happens right afterwards.
