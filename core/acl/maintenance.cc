@@ -10,6 +10,7 @@
 #include "core/acl/runtime.h"
 #include "core/acl/user_sync.h"
 #include "core/api/execute.h"
+#include "core/env/backoff.h"
 
 namespace konsul::acl {
 namespace {
@@ -133,9 +134,14 @@ void Maintain(api::Node& node) {
   PolicyDirectory directory(node);
   UserSync users(node);
   absl::Status logged;
-  while (node.env.Sleep(kInterval).ok()) {
+  env::Random random = node.env.random.Fork("acl-maintenance");
+  bool overloaded = false;
+  // After a rejected write, jitter keeps the next pass from meeting the same periodic writer again.
+  while (node.env.Sleep(overloaded ? env::Jitter(kInterval, random) : kInterval).ok()) {
+    overloaded = false;
     absl::Status status = users.Poll();
-    if (node.cluster.Stats().role != raft::Role::kLeader) continue;
+    const server::ServerStats before = node.cluster.Stats();
+    if (before.role != raft::Role::kLeader) continue;
     status.Update(RemoveExpired(node));
     if (IsPrimary(node)) status.Update(RemoveExpiredAssignments(node));
     if (IsPrimary(node)) status.Update(ApplyBootstrapReset(node));
@@ -143,6 +149,8 @@ void Maintain(api::Node& node) {
     if (!status.ok() && !absl::IsCancelled(status) && status != logged)
       node.env.logger.Error("acl", status.message());
     logged = status;
+    overloaded =
+        !status.ok() && node.cluster.Stats().rejected_proposals > before.rejected_proposals;
   }
 }
 
