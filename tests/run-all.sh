@@ -128,6 +128,7 @@ phase_ui() {
 of_scenarios='ScheduleTest\.(ACopyRunsAsTheOriginal|AnExplicitScheduleIsTheSameRun|ExplicitTunablesAreTheSameRun)'
 of_scenarios+='|RunnerTest\.TheScenariosPassAndTheirFaultsHappen'
 exhaustive="^($of_scenarios"'|ExplorerTest\.(OldEntries|Snapshots)|ShrinkTest\..*'
+exhaustive+='|Kept/Regression\.Passes/segments_starve_read.*'
 exhaustive+='|Archive\.NoChangedBitOfAFileGoesUnnoticedByItsSum|LinearizabilityProperty\.WindowsAreIllegalAndMinimal)$'
 
 phase_unit() {

@@ -127,6 +127,26 @@ Answer RunWith(const View& view, Call& call, absl::FunctionRef<Answer(Call&)> re
   return answer;
 }
 
+bool IsEventStream(const http::Response& response) {
+  return response.stream != nullptr && response.headers.Get("Content-Type") == "text/event-stream";
+}
+
+// Repeats a read that had its response, without waiting for the replica again: the tables have only
+// become newer. Otherwise a slow replica could miss a change of the view at every attempt.
+Answer RunAgain(const View& view, Call& call, absl::FunctionRef<Answer(Call&)> read,
+                ReadMeta first) {
+  const ReadOptions asked = call.read;
+  call.read = {.consistency = server::Consistency::kStale, .blocking = asked.blocking};
+  if (asked.blocking != nullptr) asked.blocking->AnswerNow();
+  Answer answer = RunWith(view, call, read);
+  call.read = asked;
+  if (call.meta) {
+    first.index = call.meta->index;
+    call.meta = first;
+  }
+  return answer;
+}
+
 // Whether a scan from this key is one of all rows of a service or node. Other scans continue a
 // list, or read a whole table.
 bool IsPrefix(Table table, absl::string_view from) {
@@ -180,11 +200,12 @@ Answer WithinSegment(Call& call, absl::FunctionRef<Answer(Call&)> read, bool of_
   const Origin origin = Origin::Of(call.request);
   const bool filtered = call.caller.filtered;
   absl::StatusOr<View> view = segments->ViewOf(origin);
+  std::optional<ReadMeta> passed;  // of the attempt that has waited for the replica
   for (int attempt = 0; attempt < kAttempts && view.ok(); ++attempt) {
     const View used = *view;
     if (used != nullptr) used->of_one_service = of_one_service;
     call.caller.filtered = filtered;
-    Answer answer = RunWith(used, call, read);
+    Answer answer = passed ? RunAgain(used, call, read, *passed) : RunWith(used, call, read);
     // The read has waited for its replica, which may have brought a newer policy.
     view = segments->ViewOf(origin);
     const bool same = view.ok() && (used == nullptr || *view == nullptr
@@ -193,11 +214,14 @@ Answer WithinSegment(Call& call, absl::FunctionRef<Answer(Call&)> read, bool of_
                                               used->fingerprint == (*view)->fingerprint);
     if (!same) {
       if (call.read.blocking != nullptr) call.read.blocking->TakeContinuation();
+      const bool has_read = answer.ok() && call.meta && call.meta->index != Index();
+      // An event stream keeps its options for later reads.
+      if (has_read && !IsEventStream(*answer)) passed = call.meta;
       continue;
     }
     if (!answer.ok()) return answer;
     if (IsRestricted(call.caller)) ++segments->restricted_reads;
-    if (answer->stream != nullptr && answer->headers.Get("Content-Type") == "text/event-stream") {
+    if (IsEventStream(*answer)) {
       answer->stream = std::make_shared<SegmentStream>(call, used, std::move(answer->stream));
     }
     return answer;
