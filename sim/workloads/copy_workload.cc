@@ -171,7 +171,9 @@ class CopyWorkload final : public Workload {
     if (!body.has_value()) return;
     const std::string& name = original.node.name;
     const std::string address = TextAt(*body, "/Node/Address");
-    if (!address.empty()) {
+    // The catalog model registers servers at this address, to see it repaired.
+    constexpr absl::string_view kMisregistered = "a";
+    if (!address.empty() && address != kMisregistered) {
       oracle_.OnAddress(name, context_.Now(), "the catalog", address, original.node.http.host);
     }
     oracle_.OnHolding(name, context_.Now(), "service " + original.Service(),
