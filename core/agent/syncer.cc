@@ -327,7 +327,8 @@ void Syncer::RememberPresence() {
 void Syncer::KeepTelling() {
   Instant compare_at = env_.clock.Now();
   env::Backoff backoff(kRetryMin, kRetryMax), denials = backoff;
-  Instant late = Instant::Past();  // until then, a command that has failed may still be done
+  // Until then, a command that has failed, or that an earlier process sent, may still be done.
+  Instant late = env_.After(kLate);
   while (true) {
     uint64_t count = state_.change_count();
     absl::Status status;
