@@ -120,15 +120,18 @@ class AgentWorkload final : public Workload {
           const Instant end = env.After(kAgreement);
           http::Client client(env, context_.servers[0]);
           // It usually exists already.
-          Write(env, client, http::Request::Make("PUT", "/v1/namespace", kNamespace)).IgnoreError();
+          UntilAccepted(env, client, http::Request::Make("PUT", "/v1/namespace", kNamespace),
+                        kTimeout)
+              .IgnoreError();
           for (size_t i = 0; i < context_.servers.size(); ++i) {
             for (const char* name_space : kNamespaces) {
               KONSUL_RETURN_IF_ERROR(AwaitAgreement(env, i, name_space, end));
             }
           }
           const std::string target = "/v1/namespace/programs";
-          return Answered(target, client,
-                          Write(env, client, http::Request::Make("DELETE", target)));
+          return Answered(
+              target, client,
+              UntilAccepted(env, client, http::Request::Make("DELETE", target), kTimeout));
         });
     if (context_.failed()) return;
     context_.WhenAllIsWell(
@@ -193,16 +196,6 @@ class AgentWorkload final : public Workload {
     if (status != 200) return;
     ++acked_;
     if (alone && change == known.changes) known.port = what == 5 ? "" : port;
-  }
-
-  // Some seeds allow a single uncommitted entry, so even a healthy leader refuses writes.
-  static absl::StatusOr<http::Response> Write(const env::Env& env, http::Client& client,
-                                              const http::Request& request) {
-    while (true) {
-      auto response = client.Do(request, env.After(kTimeout));
-      if (!IsRefusal(response)) return response;
-      KONSUL_RETURN_IF_ERROR(env.Sleep(kBetweenLooks));
-    }
   }
 
   absl::StatusOr<boost::json::value> Get(const env::Env& env, http::Client& client,

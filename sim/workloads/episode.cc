@@ -112,6 +112,11 @@ class ModelWorkload final : public Workload {
     }
   }
 
+  void ConfigureNewServer(node::Options& options) override {
+    if (current_ != nullptr && current_->UsesOnly(options.http.front().host))
+      current_->End("its node was replaced");
+  }
+
   void Settle() override {
     host_.Kill();
     if (context_.may_be_ruined()) return;

@@ -94,6 +94,9 @@ class Episode {
   void As(std::string secret) { secret_ = std::move(secret); }
   // Sends them to one of these nodes. At first, any node of the first datacenter is used.
   void Through(std::vector<env::Endpoint> nodes);
+  bool UsesOnly(const std::string& host) const {
+    return nodes_.size() == 1 && nodes_[0].host == host;
+  }
   // A new token with these rules; returns its secret.
   std::string NewToken(const std::string& rules);
 

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/workloads/agent_model.h"
+#include "sim/workloads/watcher.h"
 
 namespace konsul::workloads {
 namespace agent_model {
@@ -43,7 +44,10 @@ class Client {
     constexpr void (Client::* kChange[])() = {
         &Client::Register,        &Client::Register, &Client::AddCheck, &Client::Deregister,
         &Client::DeregisterCheck, &Client::Report,   &Client::Report,   &Client::Maintain};
-    if (e_.calm()) RemoveAll();
+    if (e_.calm()) {
+      e_.Sleep(kLateRequest);
+      RemoveAll();
+    }
     for (int i = 0; i < kChanges && e_.alive(); ++i) {
       // A registration is synced with its token, which may not suffice after a change of owner.
       DrawToken(/*may_limit=*/!e_.calm());

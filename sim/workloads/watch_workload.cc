@@ -138,9 +138,10 @@ class WatchedChanges {
     op.server = server.server().host;
     op.invoked = context_.Now();
     const auto id = context_.history.Invoke(std::move(op));
-    const auto reply = server.Do(http::Request::Make(value.has_value() ? "PUT" : "DELETE",
-                                                     "/v1/kv/" + key, value.value_or("")),
-                                 env_.After(kChangeTimeout));
+    const auto reply = UntilAccepted(env_, server,
+                                     http::Request::Make(value.has_value() ? "PUT" : "DELETE",
+                                                         "/v1/kv/" + key, value.value_or("")),
+                                     kChangeTimeout);
     const bool done = reply.ok() && reply->status == 200 && reply->body == "true";
     if (absl::IsCancelled(reply.status())) return reply.status();
     context_.history.Return(id, done ? Outcome::kOk : Outcome::kUnknown, context_.Now());

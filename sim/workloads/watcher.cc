@@ -32,8 +32,6 @@ constexpr Duration kLookEvery = 20ms;
 constexpr int kTries = 5;
 // What was under way has happened by then, or never will.
 constexpr Duration kSettled = 3s;
-// A server may still apply the last request of a killed client, for example after a failed accept.
-constexpr Duration kLateRequest = 2s;
 // An agent holds a request while it has no server, even if the client has timed out.
 constexpr Duration kAgentHoldMax = 10s;
 
@@ -163,6 +161,16 @@ absl::Status UntilDone(const env::Env& env, absl::FunctionRef<absl::Status()> ch
     KONSUL_RETURN_IF_ERROR(env.Sleep(kSettled));
   }
   return status;
+}
+
+absl::StatusOr<http::Response> UntilAccepted(const env::Env& env, http::Client& server,
+                                             const http::Request& request, Duration timeout) {
+  constexpr Duration kAfterRefusal = 200ms;
+  while (true) {
+    auto response = server.Do(request, env.After(timeout));
+    if (!IsRefusal(response)) return response;
+    KONSUL_RETURN_IF_ERROR(env.Sleep(kAfterRefusal));
+  }
 }
 
 absl::Status Answered(absl::string_view what, const http::Client& server,

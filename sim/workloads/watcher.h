@@ -47,11 +47,17 @@ void RunWatcher(const env::Env& env, size_t watcher, Watchers& shared);
 
 // For whoever makes the changes that watchers have to learn of, when all is well.
 
+// A server may still apply the last request of a killed client, for example after a failed accept.
+inline constexpr Duration kLateRequest = 2s;
 // Call first, outside a fiber: an abandoned write of the fault phase could overwrite the changes.
 void AwaitHeldWrites(Context& context);
 // Makes a change, again while it is Unavailable: where links have long tails and elections come
 // early, leaders change without any fault, and what was under way may have been done or not.
 absl::Status UntilDone(const env::Env& env, absl::FunctionRef<absl::Status()> change);
+// Sends a write again while it is refused, each time with this timeout. Some seeds allow a single
+// uncommitted entry, so even a healthy leader refuses writes.
+absl::StatusOr<http::Response> UntilAccepted(const env::Env& env, http::Client& server,
+                                             const http::Request& request, Duration timeout);
 // Unavailable for any answer but 200; Cancelled as it is.
 absl::Status Answered(absl::string_view what, const http::Client& server,
                       const absl::StatusOr<http::Response>& reply);
