@@ -110,7 +110,7 @@ TEST_F(AgentTest, NobodyIsPassingBecauseHeWasBeforeTheNodeWasLost) {
   EXPECT_EQ(catalog_.Show(), all);
   // While the process goes on it knows better, also at its next restart.
   catalog_.checks["serfHealth"].modify_index = 7;
-  Pass(Syncer::kInterval * 5 / 4);
+  Pass(Syncer::kLate + 1s);  // until the second comparison after the start
   catalog_.checks["serfHealth"].modify_index = 8;
   Pass(Syncer::kRetryMax * 5 / 4);
   Stop();
