@@ -27,7 +27,11 @@ void LogSafety::Decided(const Output& output) {
   OnCommit(status, output.ready.committed);
 }
 
-void LogSafety::OnStart(const raft::Status& status) { processes_[status.id] = Process{}; }
+void LogSafety::OnStart(const raft::Status& status) {
+  processes_[status.id] = Process{};
+  // The first entry is lost if the previous process ended before it had synced it.
+  if (status.last_index == Index(0)) bootstrapped_.erase(status.id);
+}
 
 void LogSafety::OnBase(NodeId node, const raft::LogPosition& base) {
   if (base.index == Index(0)) return;

@@ -107,6 +107,18 @@ TEST_F(LogSafetyTest, ABootstrapThatNobodyHasMayBeFollowedByAnother) {
   EXPECT_EQ(FirstOracle(findings_), "log-matching") << "somebody has the other one";
 }
 
+TEST_F(LogSafetyTest, ABootstrapCountsOnlyIfARestartFindsIt) {
+  Append(1, 0, {MakeEntry(1, 1, "a")});
+  checker_.OnStart(MakeStatus(1, 0, raft::Role::kFollower));
+  Append(2, 0, {MakeEntry(1, 1, "b")});
+  EXPECT_TRUE(findings_.empty());
+  raft::Status recovered = MakeStatus(2, 1, raft::Role::kFollower);
+  recovered.last_index = Index(1);
+  checker_.OnStart(recovered);
+  Append(3, 0, {MakeEntry(1, 1, "c")});
+  EXPECT_EQ(FirstOracle(findings_), "log-matching");
+}
+
 TEST_F(LogSafetyTest, OneIndexAndTermHasOnePredecessor) {
   Append(1, 1, {MakeEntry(5, 3, "a")});
   Append(2, 2, {MakeEntry(5, 3, "a")});
