@@ -15,6 +15,7 @@
 #include <system_error>
 #include <utility>
 
+#include "absl/base/config.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
@@ -22,6 +23,10 @@
 #include "cmd/konsul-sim/common.h"
 #include "core/base/check.h"
 #include "sim/cluster/runner.h"
+
+#ifdef ABSL_HAVE_ADDRESS_SANITIZER
+#include <sanitizer/allocator_interface.h>
+#endif
 
 namespace konsul::simulator {
 namespace {
@@ -52,6 +57,19 @@ Outcome Understand(const std::string& text) {
   return out;
 }
 
+#ifdef ABSL_HAVE_ADDRESS_SANITIZER
+// ASan can hang when the kernel refuses its own allocations, so a hook enforces the limit.
+void LimitMemory(uint64_t bytes) {
+  constexpr size_t kCheckedSizeMin = 1024;  // a check takes a lock
+  static uint64_t limit = 0;
+  limit = __sanitizer_get_current_allocated_bytes() + bytes;
+  const auto on_malloc = [](const volatile void*, size_t size) {
+    if (size < kCheckedSizeMin) return;
+    if (__sanitizer_get_current_allocated_bytes() > limit) _exit(kExitUsage);
+  };
+  __sanitizer_install_malloc_and_free_hooks(on_malloc, [](const volatile void*) {});
+}
+#else
 // Relative to the present size, which under a sanitizer includes terabytes of shadow memory.
 void LimitMemory(uint64_t bytes) {
   uint64_t pages = 0;
@@ -63,6 +81,7 @@ void LimitMemory(uint64_t bytes) {
   setrlimit(RLIMIT_DATA, &limit);
   std::set_new_handler([] { _exit(kExitUsage); });
 }
+#endif
 
 }  // namespace
 
