@@ -387,6 +387,7 @@ http::Response AnswerForPeer(const Endpoint& endpoint, Node& root, const http::R
 
 http::Response AnswerTo(const Endpoint& endpoint, Node& node, const http::Request& request,
                         absl::string_view rest) {
+  node.env.scheduler.SetRoute(endpoint.method, endpoint.path);
   if (Admission::IsDelayed(request)) return node.admission->Resume(request);
   const bool global = endpoint.tenancy != Tenancy::kScoped && endpoint.tenancy != Tenancy::kNamed;
   const absl::StatusOr<std::string> name =

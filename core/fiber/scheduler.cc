@@ -3,11 +3,16 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "core/base/check.h"
 #include "core/fiber/continuation.h"
 #include "core/fiber/herd.h"
 
 namespace konsul::fiber {
+
+std::string Fiber::Task() const {
+  return path_.empty() ? name_ : absl::StrCat(method_, " ", path_);
+}
 
 Scheduler::Scheduler(StackPool& pool, PickPolicy* policy, Buggify* buggify)
     : pool_(pool), policy_(policy), buggify_(buggify) {}
@@ -33,6 +38,7 @@ void Scheduler::Run(Instant now, size_t max_switches) {
     ++switches_;
     fiber->context_.Resume();
     current_ = nullptr;
+    const bool goes_on = observer_ == nullptr || observer_->EndSlice(*fiber);
     if (fiber->context_.finished()) {
       --fibers_;
       all_.back()->all_position_ = fiber->all_position_;
@@ -42,13 +48,20 @@ void Scheduler::Run(Instant now, size_t max_switches) {
       group->Ended(fiber);
       delete fiber;
     }
+    if (!goes_on) break;
   }
   running_ = false;
 }
 
 void Scheduler::RunTurn(Instant now, size_t max_switches) {
   in_turn_ = true;
+  if (has_backlog_) {
+    ExpireDeadlines(now);
+    std::stable_partition(runnable_.begin(), runnable_.end(),
+                          [](const Fiber* fiber) { return fiber->urgent_; });
+  }
   Run(now, max_switches);
+  has_backlog_ = !runnable_.empty();
   if (!background_.empty()) {
     runnable_.push_front(background_.front());
     background_.pop_front();

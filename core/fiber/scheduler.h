@@ -26,6 +26,7 @@
 #include "core/base/buggify.h"
 #include "core/base/time.h"
 #include "core/fiber/context.h"
+#include "core/fiber/slices.h"
 #include "core/fiber/stack_pool.h"
 
 namespace konsul::fiber {
@@ -76,6 +77,8 @@ class PickPolicy {
 class Fiber final : public Waiter {
  public:
   const std::string& name() const { return name_; }
+  // Its last route, as "GET /v1/kv/{key}", or else its name.
+  std::string Task() const;
   bool cancelled() const { return cancelled_; }
 
  private:
@@ -88,11 +91,13 @@ class Fiber final : public Waiter {
       : Waiter(true), name_(name), group_(group), context_(pool, std::move(body)) {}
 
   std::string name_;
+  absl::string_view method_, path_;
   Group* group_;
   Context context_;
   bool cancelled_ = false;
   bool runnable_ = false;
   bool resumed_ = false;  // was a continuation
+  bool urgent_ = false;
   size_t all_position_ = 0;
 
   // While parked: where it waits, and what the wait returns.
@@ -129,6 +134,8 @@ class Scheduler {
   // Called when a fiber becomes runnable while Run() is not under way; lets an event-driven driver
   // know that it should call Run.
   void SetWakeHook(std::function<void()> hook) { wake_hook_ = std::move(hook); }
+  // `observer` lives until it is replaced, and may be null.
+  void SetObserver(SliceObserver* observer) { observer_ = observer; }
   // Cancels every fiber and continuation. They end as soon as Run() lets them.
   void CancelAll();
 
@@ -147,6 +154,15 @@ class Scheduler {
   // Yields now and then in the simulator, and never elsewhere: for calls that may suspend but
   // rarely need to.
   absl::Status MayYield() { return Fires(BuggifySite::kForcedYield) ? Yield() : absl::OkStatus(); }
+  // Whenever a turn leaves fibers waiting, the running one goes first in the next. For heartbeats,
+  // which must not wait behind thousands of requests.
+  void MakeUrgent() { current_->urgent_ = true; }
+  // Attributes the running fiber's slices to a route, from the present one on. Both are literals.
+  void SetRoute(absl::string_view method, absl::string_view path) {
+    if (current_ == nullptr) return;
+    current_->method_ = method;
+    current_->path_ = path;
+  }
   // True when the running fiber was cancelled; for loops that do not suspend.
   bool cancelled() const { return current_ != nullptr && current_->cancelled_; }
   // Whether this site takes its rare choice now (core/base/buggify.h). Always false outside the
@@ -159,6 +175,7 @@ class Scheduler {
   // How many continuations are parked.
   size_t continuation_count() const { return continuations_; }
   uint64_t switches() const { return switches_; }
+  SliceLog& slices() { return slices_; }
   // Names of the live fibers in no particular order, for people.
   std::vector<std::string> FiberNames() const;
 
@@ -187,6 +204,8 @@ class Scheduler {
   PickPolicy* policy_;
   Buggify* const buggify_;
   std::function<void()> wake_hook_;
+  SliceObserver* observer_ = nullptr;
+  SliceLog slices_;
   std::deque<Fiber*> runnable_;
   std::deque<Fiber*> yielded_;     // in this turn; runnable in the next one
   std::deque<Fiber*> background_;  // runnable one by one, a turn for each
@@ -195,6 +214,7 @@ class Scheduler {
   Fiber* current_ = nullptr;
   bool running_ = false;
   bool in_turn_ = false;
+  bool has_backlog_ = false;  // the last turn ended before all runnable fibers had run
   size_t fibers_ = 0;
   Continuation* first_continuation_ = nullptr;  // of those that are parked
   size_t continuations_ = 0;

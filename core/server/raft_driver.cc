@@ -139,6 +139,7 @@ void RaftDriver::SnapshotEnded(NodeId to) {
 }
 
 absl::Status RaftDriver::Run(const Dispatch& dispatch, const LeaderChanged& leader_changed) {
+  env_.scheduler.MakeUrgent();
   while (true) {
     if (env_.clock.Now() >= NextDeadline()) Tick();
     NoteChanges(leader_changed);

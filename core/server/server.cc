@@ -64,6 +64,7 @@ void ServerImpl::Start(Transport& transport, fiber::Group& group) {
                        [this](NodeId before) { LeaderChanged(before); });
   });
   run("log-writer", [this] {
+    env_.scheduler.MakeUrgent();
     return Annotate(log_writer_.Run(),
                     "the log cannot be written; this server stops acknowledging anything");
   });

@@ -64,7 +64,11 @@ absl::StatusOr<Ports> Listen(env::Network& network, const env::Endpoint& at) {
 
 void Driver::Run(const Ports& ports) {
   fiber::Group fibers(env_.scheduler);
-  fibers.Spawn("gossip-packets", [&] { ReceivePackets(*ports.packets); });
+  env_.scheduler.MakeUrgent();
+  fibers.Spawn("gossip-packets", [&] {
+    env_.scheduler.MakeUrgent();
+    ReceivePackets(*ports.packets);
+  });
   fibers.Spawn("gossip-accept", [&] { Accept(*ports.streams, fibers); });
   fibers.Spawn("gossip-peers", [&] {
     Rejoin();

@@ -71,7 +71,9 @@ Reactor::~Reactor() {
 
 void Reactor::RunUntil(const std::function<bool()>& done) {
   while (true) {
-    scheduler_.RunTurn(pacer_ == nullptr ? clock_.Now() : pacer_->BeginTurn(), kSwitchesPerTurn);
+    const Instant now = pacer_ == nullptr ? clock_.Now() : pacer_->BeginTurn();
+    slices_.BeginTurn();
+    scheduler_.RunTurn(now, kSwitchesPerTurn);
     const bool unfinished = scheduler_.HasRunnable();
     io_threads_->EndTurn();
     if (done()) return;

@@ -1,11 +1,11 @@
 // The event loop: one thread that runs one fiber::Scheduler and sleeps in epoll.
 //
-// A turn of the loop: run fibers (a bounded number of switches, so that a busy node still looks at
-// its sockets), then collect events; sleep only when no fiber is runnable, until the scheduler's
-// next deadline. Descriptors are watched edge-triggered and once: whoever uses one tries the system
-// call first and waits only after EAGAIN. No edge is lost that way, because events are collected
-// only between fibers, never between a fiber's EAGAIN and its wait. A call that may run on
-// an I/O thread clears the readiness first, so that an event during the call sets it again.
+// A turn of the loop: run fibers (for a bounded time and number of switches, so that a busy node
+// still looks at its sockets), then collect events; sleep only when no fiber is runnable, until the
+// scheduler's next deadline. Descriptors are watched edge-triggered and once: whoever uses one
+// tries the system call first and waits only after EAGAIN. No edge is lost that way, because events
+// are collected only between fibers, never between a fiber's EAGAIN and its wait. A call that may
+// run on an I/O thread clears the readiness first, so that an event during the call sets it again.
 #ifndef KONSUL_NET_REACTOR_REACTOR_H_
 #define KONSUL_NET_REACTOR_REACTOR_H_
 
@@ -19,6 +19,7 @@
 #include "core/base/time.h"
 #include "core/env/clock.h"
 #include "core/fiber/scheduler.h"
+#include "net/reactor/slice_timer.h"
 
 struct epoll_event;
 
@@ -108,6 +109,7 @@ class Reactor {
   const env::Clock& clock_;
   fiber::Scheduler& scheduler_;
   const std::unique_ptr<IoThreads> io_threads_;
+  SliceTimer slices_{clock_, scheduler_};
   Pacer* pacer_ = nullptr;
   int epoll_ = -1;
   int wake_ = -1;  // an eventfd, never read: each write is an edge

@@ -44,6 +44,40 @@ TEST_F(ReactorTest, APostFromAnotherThreadWakesTheSleepingLoop) {
   });
 }
 
+TEST_F(ReactorTest, AnUrgentFiberDoesNotWaitBehindABacklog) {
+  constexpr int kBusy = 200;
+  int done = 0, done_before = 0;
+  world.Run([&] {
+    fiber::Group group(world.scheduler());
+    group.Spawn("heartbeat", [&] {
+      world.scheduler().MakeUrgent();
+      EXPECT_TRUE(world.scheduler().SleepUntil(After(1ms)).ok());
+      done_before = done;
+    });
+    for (int i = 0; i < kBusy; ++i) {
+      group.Spawn("busy", [&] {
+        usleep(1000);
+        ++done;
+      });
+    }
+    group.Join();
+  });
+  EXPECT_LE(done_before, 10);
+}
+
+TEST_F(ReactorTest, AStallHasItsRouteAndItsOwnCpuTime) {
+  fiber::SliceLog& slices = world.scheduler().slices();
+  slices.stall_min = 20ms;
+  world.Run([&] {
+    world.scheduler().SetRoute("GET", "/slow");
+    usleep(30'000);
+  });
+  EXPECT_EQ(slices.last_stall.task, "GET /slow");
+  EXPECT_EQ(slices.by_task["GET /slow"].stalls, 1u);
+  EXPECT_GE(slices.by_task["GET /slow"].time, 30ms);
+  EXPECT_LT(slices.by_task["GET /slow"].cpu_time, slices.by_task["GET /slow"].time - 20ms);
+}
+
 TEST_F(ReactorTest, PostsOfOneThreadArriveInOrder) {
   struct Numbered final : PostedTask {
     void Deliver() override { out->push_back(number); }

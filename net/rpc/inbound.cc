@@ -38,8 +38,12 @@ absl::StatusOr<Envelope> Inbound::Receive() {
 }
 
 absl::Status Inbound::ServeLink() {
+  env_.scheduler.MakeUrgent();
   fiber::Group writer(env_.scheduler);
-  writer.Spawn("rpc-in-writer", [this] { (void)connection_.RunWriter(); });
+  writer.Spawn("rpc-in-writer", [this] {
+    env_.scheduler.MakeUrgent();
+    (void)connection_.RunWriter();
+  });
   fiber::Group requests(env_.scheduler);
   absl::Status status;
   while (status.ok()) {

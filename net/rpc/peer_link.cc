@@ -116,7 +116,11 @@ absl::Status PeerLink::RunOnce() {
   {
     fiber::Group group(env_.scheduler);
     connection_ = connection.get();
-    group.Spawn("rpc-out-writer", [&] { (void)connection->RunWriter(); });
+    env_.scheduler.MakeUrgent();
+    group.Spawn("rpc-out-writer", [&] {
+      env_.scheduler.MakeUrgent();
+      (void)connection->RunWriter();
+    });
     group.Spawn("rpc-out-ping", [&] { SendPings(*connection); });
     status = ReceiveReplies(*connection);
     connection_ = nullptr;

@@ -31,7 +31,7 @@ void RpcTransport::Learn(NodeId id, const env::Endpoint& address) {
   peer->link.Resume();
   if (peer->running) return;
   peer->running = true;
-  group_.Spawn(absl::StrCat("peer-", ToHex(id.value)), [peer = peer.get()] {
+  group_.Spawn("rpc-out", [peer = peer.get()] {
     peer->link.Run();
     peer->running = false;
   });
