@@ -26,6 +26,7 @@
 #include "core/base/status.h"
 #include "core/base/uuid.h"
 #include "core/env/network.h"
+#include "core/features/optional.h"
 #include "core/gossip/pool.h"
 #include "core/tenancy/segment/segment.h"
 
@@ -416,6 +417,19 @@ Access RestartCommands() {
               shown.push_back(absl::StrCat(service, "#", HashContent(command) % 10'000));
             return absl::StrJoin(shown, ",");
           }};
+}
+
+Access DisabledFeatures() {
+  return {[](const Values& values, Config& config) {
+            const std::set<std::string> known = features::OptionalNames();
+            for (const std::string& value : values) {
+              if (!known.contains(value))
+                return Wrong(value, "one of " + absl::StrJoin(known, ", "));
+              config.disabled_features.insert(value);
+            }
+            return absl::OkStatus();
+          },
+          [](const Config& config) { return absl::StrJoin(config.disabled_features, ","); }};
 }
 
 Access Encrypt() {

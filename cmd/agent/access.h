@@ -78,6 +78,7 @@ Access ExternalChecks();
 Access PasswordFiles();
 // [NAMESPACE/]SERVICE=COMMAND
 Access RestartCommands();
+Access DisabledFeatures();
 Access Encrypt();
 Access Level();
 

@@ -11,6 +11,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -112,6 +113,7 @@ struct Config {
   bool enable_script_checks = false;        // for all
   bool enable_local_script_checks = false;  // for those of configuration files
   std::map<std::string, std::string> restart_commands;
+  std::set<std::string> disabled_features;
   bool external_checks = false;
   std::vector<std::string> external_targets;  // patterns (core/agent/targets.h)
   std::map<std::string, std::vector<std::string>> check_password_files;  // likewise, by file

@@ -292,6 +292,11 @@ std::vector<Setting> MakeSettings() {
           "Let remediation restart local instances of [NAMESPACE/]SERVICE with this shell command. "
           "May be repeated."},
          "restart_commands", RestartCommands()),
+      Of({"disable-feature", Kind::kList, "NAME",
+          "Turn off an optional feature: alerts, anomalies, edge, eureka, graphql, metering, "
+          "portal, "
+          "remediation or timeline. May be repeated."},
+         "disable_features", DisabledFeatures()),
       Of({"check-password-file", Kind::kList, "FILE=TARGET",
           "Let external checks and checks registered over HTTP use this PasswordFile for addresses "
           "in TARGET. May be repeated."},

@@ -125,6 +125,8 @@ node::Options NodeOptions(const Config& config, const env::Env& env) {
   options.external = {config.external_checks, config.external_targets,
                       SecurityValue(config, "acl.tokens.external_checks")};
   if (config.external_checks) options.meta[agent::kExternalRunnerMeta] = "true";
+  options.disabled_features.assign(config.disabled_features.begin(),
+                                   config.disabled_features.end());
   options.restart_commands = config.restart_commands;
   options.password_files = config.check_password_files;
   options.version = KONSUL_VERSION;

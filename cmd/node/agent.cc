@@ -17,6 +17,8 @@
 #include "core/agent/agent.h"
 #include "core/agent/remote_catalog.h"
 #include "core/api/node.h"
+#include "core/api/optional.h"
+#include "core/api/stalls.h"
 #include "core/base/status.h"
 #include "core/catalog/alive.h"
 #include "core/catalog/near.h"
@@ -153,6 +155,7 @@ absl::Status RunAgent(const env::Env& env, const Options& given) {
                        [&](const http::Request& request) { return forwarder.Handle(request); },
                        {.serves_unwatched = !options.acl.denies_when_down()});
   api::Runtimes runtimes(node, SettingsOf(node, options, {.ask = ask}));
+  runtimes.Add<api::Stalls>(options.raft.election_timeout);
   features::CreateRuntimes(runtimes);
   KONSUL_RETURN_IF_ERROR(runtimes.Reload(runtimes.settings()));
   if (auto* credentials = node.Find<secure::Runtime>())
@@ -191,6 +194,8 @@ absl::Status RunAgent(const env::Env& env, const Options& given) {
       return routes.Handle(request);
     const absl::Status status = net_api::CheckBrowser(request, node.options.hosts);
     if (!status.ok()) return http::Response::Text(403, status.message());
+    if (endpoint != nullptr && api::IsDisabled(node, endpoint->feature))
+      return *api::RefuseIfUnavailable(node, endpoint->feature);
     // Servers would take it for the agent's own word.
     if (IsInternal(request)) return routes.Handle(request);
     // For a query that sorts by distance from the caller.
@@ -202,6 +207,7 @@ absl::Status RunAgent(const env::Env& env, const Options& given) {
     }
     return WithToken(node.tokens.fallback, request, ask_servers);
   };
+  node.disabled_elsewhere = [&] { return link.disabled_features(); };
   node.asks = [&] {
     const auto connection = link.current();
     return connection == nullptr ? "" : connection->tunnel.server.name;

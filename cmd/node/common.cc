@@ -55,6 +55,7 @@ api::Options ApiOptionsOf(const Options& options) {
   out.hosts.push_back(options.name);
   out.prometheus_retention_time = options.prometheus_retention_time;
   out.restore_piece_bytes = options.restore_piece_bytes;
+  out.disabled_features = absl::StrJoin(options.disabled_features, ",");
   out.event_retention = options.event_retention;
   out.session_ttl_min = options.session_ttl_min;
   if (options.value_bytes_max > 0) out.max_value_size = options.value_bytes_max;

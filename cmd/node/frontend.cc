@@ -13,10 +13,12 @@
 #include "core/agent/watch/plan.h"
 #include "core/anomaly/remedy/feature.h"
 #include "core/api/mesh.h"
+#include "core/api/optional.h"
 #include "core/api/reply.h"
 #include "core/base/check.h"
 #include "core/base/status.h"
 #include "core/cluster/metric_sampler.h"
+#include "core/features/optional.h"
 #include "core/http/contained.h"
 #include "core/http/shares.h"
 #include "core/telemetry/requests.h"
@@ -208,7 +210,12 @@ Frontend::Frontend(api::Runtimes& runtimes, const Options& options, const net_ap
 }
 
 http::Response Frontend::Serve(const http::Request& request) {
-  if (request.path == net_graphql::Gateway::kPath) return graphql_.Handle(request);
+  if (request.path == net_graphql::Gateway::kPath) {
+    node_.env.scheduler.SetRoute("POST", net_graphql::Gateway::kPath);
+    if (auto refusal = api::RefuseIfUnavailable(node_, features::kGraphql))
+      return *std::move(refusal);
+    return graphql_.Handle(request);
+  }
   std::optional<http::Response> page = options_.ui ? options_.ui(request) : std::nullopt;
   if (!page) return websockets_.Handle(request, measured_);
   // A UI whose every API call would be refused is of less use than the reason.

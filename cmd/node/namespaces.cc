@@ -3,10 +3,9 @@
 #include <optional>
 #include <utility>
 
+#include "cmd/node/tasks.h"
 #include "core/api/federation.h"
 #include "core/base/status.h"
-#include "core/env/restarting.h"
-#include "core/features/features.h"
 #include "core/features/runtimes.h"
 #include "core/idempotency/receipts.h"
 #include "core/state/command.h"
@@ -96,14 +95,7 @@ struct Namespaces::Space {
     if (root.node.access != nullptr) node.access = &access;
     features::CreateRuntimes(runtimes);
     runtimes.Start(tasks);
-    features::All::ForEach([&](auto feature) {
-      for (const api::Task task : feature.kTasks) {
-        if (!task.scoped) continue;
-        tasks.Spawn(task.name, [this, task] {
-          env::RunRestarting(node.env, task.name, [&] { task.run(context); });
-        });
-      }
-    });
+    StartTasks(context, tasks);
   }
 
   const std::shared_ptr<state::Scopes::Listeners> listeners;

@@ -7,6 +7,7 @@
 
 #include "absl/algorithm/container.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "cmd/node/auto_config.h"
 #include "cmd/node/common.h"
 #include "cmd/node/descriptors.h"
@@ -20,17 +21,19 @@
 #include "cmd/node/security.h"
 #include "cmd/node/settings.h"
 #include "cmd/node/storage.h"
+#include "cmd/node/tasks.h"
 #include "core/agent/agent.h"
 #include "core/agent/remote_catalog.h"
 #include "core/agent/server_catalog.h"
 #include "core/api/node.h"
+#include "core/api/optional.h"
 #include "core/api/quorum.h"
+#include "core/api/stalls.h"
+#include "core/api/supervisor.h"
 #include "core/base/status.h"
 #include "core/cluster/autopilot.h"
 #include "core/cluster/membership.h"
-#include "core/env/restarting.h"
 #include "core/features/endpoints.h"
-#include "core/features/features.h"
 #include "core/features/runtimes.h"
 #include "core/secure/federation.h"
 #include "core/secure/runtime.h"
@@ -260,6 +263,7 @@ server::Options ServerOptionsOf(const Options& options, const ServerPorts& ports
                                   configuration.Members());
   };
   server_options.level_max = options.level_max;
+  server_options.disabled_features = absl::StrJoin(options.disabled_features, ",");
   server_options.observer = options.observer;
   return server_options;
 }
@@ -335,6 +339,8 @@ ServerApi::ServerApi(const ServerBase& base, Federation& federation, agent::Serv
                 http::Response response = for_clients_(request);
                 if (request.path == forward::kLookPath) {
                   response.headers.Set(forward::kRestoredHeader, catalog.restored());
+                  if (const auto disabled = api::UnavailableFeatures(node_); !disabled.empty())
+                    response.headers.Set(forward::kDisabledHeader, absl::StrJoin(disabled, ","));
                   if (const auto* credentials = node_.Find<secure::Runtime>())
                     response.headers.Set(forward::kEpochHeader, absl::StrCat(credentials->epoch()));
                 }
@@ -375,12 +381,7 @@ void ServerApi::Start(rpc::RpcServer& rpc_server, fiber::Group& fibers) {
   namespaces_.Start(fibers);
   base_.runtimes.Start(fibers);
   federation_.Start(rpc_server, AgentOptions(), for_clients_, fibers);
-  features::All::ForEach([&](auto feature) {
-    for (const api::Task task : feature.kTasks)
-      fibers.Spawn(task.name, [this, task] {
-        env::RunRestarting(env_, task.name, [&] { task.run(base_.tasks); });
-      });
-  });
+  StartTasks(base_.tasks, fibers);
   if (options_.level_max > 0) fibers.Spawn("mark-level", [this] { base_.storage.MarkLevel(env_); });
   fibers.Spawn("agent", [this] { agent_.Run(); });
   fibers.Spawn("discovery", [this] {
@@ -489,6 +490,7 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
   api::Node node(env, {*server, *server, storage.tables(), watches, changes, process},
                  ApiOptionsOf(options));
   node.pool = pool.get();
+  node.disabled_elsewhere = [&] { return server->DisabledByLeader(); };
   if (options.stop != nullptr) node.stop = [&] { options.stop->RequestPause(); };
   node.keep_leaving = [&](bool leaving) { return storage.StoreLeaving(leaving); };
   node.keep_left = [&] { return storage.StoreLeft(true); };
@@ -496,6 +498,8 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
   api::Runtimes runtimes(
       node, SettingsOf(node, options, {.store_bytes = [&] { return storage.TableBytes(); }}));
   runtimes.Add<api::Quorum>(options.raft.election_timeout, [&] { return server->LatestContact(); });
+  runtimes.Add<api::Stalls>(options.raft.election_timeout);
+  runtimes.Add<api::Supervisor>(*server);
   features::CreateRuntimes(runtimes);
   if (auto* tracer = node.Get<telemetry::Requests>().tracer) server->TraceWith(*tracer);
   agent::ServerCatalog catalog(node);

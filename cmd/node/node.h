@@ -156,12 +156,13 @@ struct Options {
   std::optional<konsul::acl::Enrollment> enrollment;       // auto_encrypt.tls
   Duration certificate_lifetime = std::chrono::hours(72);  // of those that it signs
   net_api::Policy http_policy;
-  size_t value_bytes_max = 0;             // kv_max_value_size; 0: the default
-  size_t txn_bytes_max = 0;               // txn_max_req_len; likewise
-  size_t http_header_bytes_max = 0;       // 0: the default
-  uint64_t level_max = state::kLevelMax;  // feature_level_max
-  std::string debug_config = "{}";        // api::Options
-  record::Texts runtime;                  // api::Options
+  size_t value_bytes_max = 0;                  // kv_max_value_size; 0: the default
+  size_t txn_bytes_max = 0;                    // txn_max_req_len; likewise
+  size_t http_header_bytes_max = 0;            // 0: the default
+  uint64_t level_max = state::kLevelMax;       // feature_level_max
+  std::vector<std::string> disabled_features;  // of features::OptionalNames
+  std::string debug_config = "{}";             // api::Options
+  record::Texts runtime;                       // api::Options
   // The web UI's response, or nothing for a path that is not its own. May suspend; null: no UI.
   std::function<std::optional<http::Response>(const http::Request&)> ui;
   // Enables the metric history, and reads the process's resident memory for it. May suspend.

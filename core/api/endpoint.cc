@@ -17,6 +17,7 @@
 #include "core/api/imported.h"
 #include "core/api/metering.h"
 #include "core/api/namespaces.h"
+#include "core/api/optional.h"
 #include "core/api/parameters.h"
 #include "core/api/quorum.h"
 #include "core/api/reply.h"
@@ -389,6 +390,7 @@ http::Response AnswerTo(const Endpoint& endpoint, Node& node, const http::Reques
                         absl::string_view rest) {
   node.env.scheduler.SetRoute(endpoint.method, endpoint.path);
   if (Admission::IsDelayed(request)) return node.admission->Resume(request);
+  if (auto refusal = RefuseIfUnavailable(node, endpoint.feature)) return *std::move(refusal);
   const bool global = endpoint.tenancy != Tenancy::kScoped && endpoint.tenancy != Tenancy::kNamed;
   const absl::StatusOr<std::string> name =
       global ? std::string(kDefaultNamespace) : NamespaceOf(endpoint, request);

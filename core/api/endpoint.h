@@ -40,6 +40,18 @@ enum class Tenancy {
   kScoped,     // likewise, and Call::node is that of the namespace
 };
 
+// What a successful request uses, for metering (metering.h).
+enum class Uses {
+  kNothing,
+  kKey,            // the one in the path, or its folder with ?recurse
+  kService,        // the one in the path
+  kFirstSegment,   // of the path, as a service
+  kAllServices,    // of the namespace
+  kPrefixes,       // those of ?prefix, or all keys; with another ?table, as kNamedServices
+  kNamedServices,  // those of ?service
+  kNamedServicesOrAll,
+};
+
 // One request on its way through a handler.
 struct Call {
   Node& node;
@@ -92,6 +104,8 @@ struct Endpoint {
   Tenancy tenancy = Tenancy::kOfFeature;
   // Not empty: it is deprecated in favor of this path (docs/reference/api/versions.md).
   absl::string_view successor = {};
+  Uses uses = Uses::kNothing;
+  absl::string_view feature = {};  // Feature::kOptional, filled in from the descriptor
 };
 using Endpoints = std::vector<Endpoint>;
 // The same by PUT, which some clients of Consul send where others POST.

@@ -12,6 +12,7 @@
 
 #include "absl/strings/string_view.h"
 #include "core/api/endpoint.h"
+#include "core/api/leader_task.h"
 #include "core/state/effects.h"
 
 namespace konsul::raft {
@@ -34,8 +35,8 @@ struct TaskContext {
   Duration reconnect_timeout;
 };
 
-// A leader task. It has a fiber on every server, so that it can follow the state before an
-// election, and writes only while its server leads. It logs its errors and returns when cancelled.
+// Work that has a fiber on every server, so that it can follow the state before an election. It
+// logs its errors and returns when cancelled. Prefer a LeaderTask.
 struct Task {
   absl::string_view name;
   void (*run)(const TaskContext&);
@@ -71,6 +72,9 @@ struct Feature {
   static constexpr std::array<Endpoints (*)(), 0> kEndpoints = {};
   static constexpr std::array<const state::Trigger*, 0> kTriggers = {};
   static constexpr std::array<Task, 0> kTasks = {};
+  static constexpr std::array<LeaderTask, 0> kLeaderTasks = {};
+  // Its name in `disable_features` (optional.h); empty if it cannot be disabled.
+  static constexpr absl::string_view kOptional = {};
   static constexpr RuntimeDeclaration kRuntime = {};
   static constexpr Tenancy kTenancy = Tenancy::kGlobal;  // of its endpoints
 };

@@ -78,7 +78,8 @@ struct Options {
   bool gossip_encrypted = false;
   std::string name;  // of the node
   AclOptions acl = {};
-  Duration event_retention{};  // 0: user events are bounded by count only
+  Duration event_retention{};          // 0: user events are bounded by count only
+  std::string disabled_features = {};  // with commas (optional.h)
 };
 
 // Makes names that nobody else has made.
@@ -173,6 +174,8 @@ struct Node {
   const Node* unfiltered = nullptr;
   // Of an agent that is no server: the name of the one that it asks; empty: there is none.
   std::function<std::string()> asks = [] { return std::string(); };
+  // Of the root: the features that the leader has disabled; on a client agent, also its server.
+  std::function<std::string()> disabled_elsewhere = [] { return std::string(); };
   // Reads the configuration anew and has it followed; may suspend. The error is fit for a client.
   std::function<absl::Status()> reload = [this] { return process.Reload(); };
   // What is registered with this node itself (core/agent). The composition root sets it before the

@@ -8,6 +8,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
 #include "core/api/endpoint.h"
+#include "core/api/optional.h"
 #include "core/api/reply.h"
 #include "core/cluster/feature.h"
 #include "core/cluster/metric_history.h"
@@ -42,6 +43,10 @@ api::Answer Settings(api::Call& call) {
     }
     json.EndObject();
     json.Add("ChaosResults", host != nullptr && host->has_chaos_results());
+    json.Key("DisabledFeatures");
+    json.BeginArray();
+    for (const std::string& feature : api::UnavailableFeatures(call.node)) json.String(feature);
+    json.EndArray();
     json.EndObject();
   });
 }

@@ -12,6 +12,7 @@ api::Endpoints AllEndpoints() {
     for (const auto make : feature.kEndpoints) {
       for (api::Endpoint& endpoint : make()) {
         if (endpoint.tenancy == api::Tenancy::kOfFeature) endpoint.tenancy = feature.kTenancy;
+        endpoint.feature = feature.kOptional;
         all.push_back(std::move(endpoint));
       }
     }

@@ -38,7 +38,8 @@ void Scheduler::Run(Instant now, size_t max_switches) {
     ++switches_;
     fiber->context_.Resume();
     current_ = nullptr;
-    const bool goes_on = observer_ == nullptr || observer_->EndSlice(*fiber);
+    // Urgent fibers never use up a turn, or they could starve the others.
+    const bool goes_on = observer_ == nullptr || observer_->EndSlice(*fiber) || fiber->urgent_;
     if (fiber->context_.finished()) {
       --fibers_;
       all_.back()->all_position_ = fiber->all_position_;

@@ -92,6 +92,9 @@ struct Raft::Core {
   void ResetElectionTimer(const Moment& moment);
   Instant QuorumDeadline() const;
   // When the write under way has taken so long that the disk counts as stuck.
+  void NoteLoss(LeaderLoss how) {
+    if (leader != NodeId(0)) loss = how;
+  }
   Instant DiskStallDeadline() const { return writes.oldest() + options.disk_stall_timeout; }
   // When this leader's disk is so much slower than the others that it has to step down.
   Instant SlowLeaderDeadline() const;
@@ -210,6 +213,7 @@ struct Raft::Core {
   // Volatile on every server.
   Role role = Role::kFollower;
   NodeId leader;
+  LeaderLoss loss = LeaderLoss::kNone;
   Index commit;
   Index applied;  // handed out in Ready::committed
   Instant election_due;

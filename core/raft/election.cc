@@ -31,6 +31,7 @@ void Raft::Core::Tick(const Moment& moment) {
       // Somebody else may lead by now, or should: a leader that cannot write can only be in the
       // way (hashicorp/raft #503). Whoever waits here for an answer must not wait for ever.
       probe::Reached(stuck ? Probe::kLeaderDiskStalled : Probe::kLeaderWithoutQuorum);
+      NoteLoss(stuck ? LeaderLoss::kSlowDisk : LeaderLoss::kSilentFollowers);
       BecomeFollower(moment, hard_state.term, NodeId(0));
       return;
     }
@@ -139,6 +140,7 @@ void Raft::Core::OnLeaderContact(const Moment& moment) {
 // split the vote, so they campaign one after the other, in the order of their ids.
 void Raft::Core::OnLeaderClosed(const Moment& moment) {
   probe::Reached(Probe::kLeaderConnectionClosed);
+  NoteLoss(LeaderLoss::kClosedConnection);
   leader = NodeId(0);
   leader_heard = Instant::Past();
   ShortenElectionTimeout(options.heartbeat_interval / 2);
@@ -165,6 +167,7 @@ void Raft::Core::ElectionTimeout(const Moment& moment) {
     return;
   }
   if (!configuration().IsVoter(id)) probe::Reached(Probe::kNonVoterCampaigns);
+  NoteLoss(LeaderLoss::kSilentLeader);
   leader = NodeId(0);
   election_timeout_min = std::min(2 * election_timeout_min, options.election_timeout);
   if (options.pre_vote) {

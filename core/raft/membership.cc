@@ -131,6 +131,7 @@ void Raft::Core::ConfigurationCommitted(const Moment& moment) {
   probe::Reached(Probe::kLeaderRemovedItself);
   SendHeartbeats(moment.now);
   if (const NodeId successor = FurthestVoter(); successor != NodeId(0)) SendTimeoutNow(successor);
+  NoteLoss(LeaderLoss::kTransfer);
   BecomeFollower(moment, hard_state.term, NodeId(0));
 }
 

@@ -162,7 +162,8 @@ Status Raft::status() const {
       .log_base = core.log.base(),
       .configuration_index = core.configurations.current_index(),
       .transfer = leads && core.leadership->transfer ? core.leadership->transfer->to : NodeId(0),
-      .uncommitted_bytes = leads ? core.leadership->uncommitted_bytes : 0};
+      .uncommitted_bytes = leads ? core.leadership->uncommitted_bytes : 0,
+      .loss = core.loss};
 }
 
 CommitNews Raft::commit_news() const { return core_->LatestCommitNews(); }

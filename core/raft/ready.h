@@ -75,6 +75,17 @@ struct CommitNews {
   Instant at = Instant::Past();  // Never(): it is so now
 };
 
+// How a server last lost the leader that it knew, or its own leadership. Only for the log.
+enum class LeaderLoss : uint8_t {
+  kNone,
+  kSilentLeader,
+  kClosedConnection,
+  kSilentFollowers,
+  kSlowDisk,
+  kTransfer,
+  kHigherTerm
+};
+
 // A look from outside; a copy.
 struct Status {
   NodeId id;
@@ -91,6 +102,7 @@ struct Status {
   Index configuration_index;
   NodeId transfer;  // the leader is handing over to this server
   uint64_t uncommitted_bytes = 0;
+  LeaderLoss loss = LeaderLoss::kNone;
 };
 
 // What a leader knows of one other member.

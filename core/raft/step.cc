@@ -55,6 +55,8 @@ void Raft::Core::Step(const Moment& moment, Message message) {
   // convert to follower".
   if (message.term > hard_state.term && !IsPreVoteForLaterTerm(message)) {
     if (role == Role::kLeader) probe::Reached(Probe::kLeaderDeposed);
+    const bool by_transfer = request != nullptr && request->transfer;
+    NoteLoss(by_transfer ? LeaderLoss::kTransfer : LeaderLoss::kHigherTerm);
     BecomeFollower(moment, message.term, NodeId(0));
   }
   if (auto* vote = std::get_if<VoteRequest>(&message.body)) {

@@ -78,6 +78,7 @@ void Raft::Core::HandleTimeoutNow(const Moment& moment, const Message& message) 
   if (leader != NodeId(0) && leader != message.from) return;
   if (!HardStateIsDurable()) return;
   probe::Reached(Probe::kCampaignByTransfer);
+  NoteLoss(LeaderLoss::kTransfer);
   Campaign(moment, /*transfer=*/true);
 }
 

@@ -121,6 +121,16 @@ void KnownPeers::NoteReplica(NodeId id, bool read_replica) {
   if (it != known_.end()) it->second.read_replica = read_replica;
 }
 
+void KnownPeers::NoteDisabled(NodeId id, const std::string& features) {
+  const auto it = known_.find(id);
+  if (it != known_.end()) it->second.disabled_features = features;
+}
+
+std::string KnownPeers::DisabledBy(NodeId id) const {
+  const auto it = known_.find(id);
+  return it == known_.end() ? "" : it->second.disabled_features;
+}
+
 bool KnownPeers::IsReplica(NodeId id) const {
   const auto it = known_.find(id);
   return it != known_.end() && it->second.read_replica;

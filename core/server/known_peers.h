@@ -46,6 +46,9 @@ class KnownPeers {
   // Whether `id` was a read replica at its last handshake.
   void NoteReplica(NodeId id, bool read_replica);
   bool IsReplica(NodeId id) const;
+  // The features that `id` had disabled at its last handshake.
+  void NoteDisabled(NodeId id, const std::string& features);
+  std::string DisabledBy(NodeId id) const;
   // `id` has introduced itself and is at `address`. Unless `dialled`, it is dialled only when it
   // sends a message.
   void AddIntroduced(NodeId id, const env::Endpoint& address, bool dialled, Instant now);
@@ -76,6 +79,7 @@ class KnownPeers {
     uint16_t gossip_port = 0;
     std::optional<uint64_t> level;
     bool read_replica = false;
+    std::string disabled_features;
     std::pair<std::string, uint64_t> process, rival;  // address and instance
     Instant rival_since;
     bool dialled = false;

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "core/base/status.h"
 
 namespace konsul::server {
@@ -32,6 +33,7 @@ RaftDriver::RaftDriver(const env::Env& env, NodeId id, const raft::Options& opti
       random_(env.random.Fork("raft")),
       observer_(observer),
       raft_(id, ForServer(options, env), std::move(recovered), MomentOf(env, random_)),
+      election_timeout_(options.election_timeout),
       wakes_(env.scheduler),
       changed_(env.scheduler) {
   if (observer_ != nullptr) observer_->OnStart(raft_);
@@ -145,7 +147,9 @@ absl::Status RaftDriver::Run(const Dispatch& dispatch, const LeaderChanged& lead
     NoteChanges(leader_changed);
     if (!raft_.HasReady()) {
       waits_until_ = NextDeadline();
+      const uint64_t slice = env_.scheduler.switches();
       const absl::Status status = wakes_.Wait(waits_until_);
+      NoteStall(slice);
       waits_until_ = Instant::Past();
       if (absl::IsCancelled(status)) return status;
       continue;
@@ -164,6 +168,32 @@ void RaftDriver::Tick() {
   raft_.Tick(moment);
 }
 
+void RaftDriver::NoteStall(uint64_t since) {
+  const Instant now = env_.clock.Now();
+  const fiber::Slice& slice = env_.scheduler.slices().last_stall;
+  if (slice.number >= since && !slice.task.empty()) {
+    stall_ = absl::StrCat("stall: ", slice.task, " held this server's event loop for ",
+                          ToMillis(slice.time), " ms");
+    stalled_at_ = now;
+  } else if (now - election_timeout_ / 2 > waits_until_) {
+    stall_ = absl::StrCat("stall: this server was paused or short of CPU time for ",
+                          ToMillis(now - waits_until_), " ms");
+    stalled_at_ = now;
+  }
+}
+
+std::string RaftDriver::ElectionReason(raft::LeaderLoss loss) const {
+  using enum raft::LeaderLoss;
+  if (loss == kTransfer) return "leadership transfer";
+  if (loss == kClosedConnection) return "the leader closed its connection, as when it stops";
+  if (loss == kSlowDisk) return "slow disk: the followers sync much faster than this server";
+  if (env_.clock.Now() < stalled_at_ + 2 * election_timeout_) return stall_;
+  if (loss == kSilentFollowers) return "lost messages: no majority responded to this server";
+  if (loss == kSilentLeader)
+    return "lost messages, unless the last leader's log reports a stall or a slow disk";
+  return "another server started the election; its log has the reason";
+}
+
 void RaftDriver::NoteChanges(const LeaderChanged& leader_changed) {
   const raft::Status status = raft_.status();
   if (status.role == raft::Role::kCandidate && status.term > last_candidacy_) {
@@ -178,15 +208,17 @@ void RaftDriver::NoteChanges(const LeaderChanged& leader_changed) {
   const NodeId before = std::exchange(leader_, status.leader);
   leader_differs_ = false;
   leader_changed(before);
+  if (before != NodeId()) election_reason_ = ElectionReason(status.loss);
+  const LogField term = {"term", status.term.value}, reason = {"reason", election_reason_};
   if (leader_ != NodeId()) ++leader_changes_;
   if (leader_ == status.id) {
     ++leaderships_;
-    env_.logger.Info("raft", "elected leader", {{"term", status.term.value}});
+    env_.logger.Info("raft", "elected leader", {term, reason});
   } else if (leader_ != NodeId()) {
     env_.logger.Info("raft", "following a leader",
-                     {{"leader", ToHex(leader_.value)}, {"term", status.term.value}});
+                     {{"leader", ToHex(leader_.value)}, term, reason});
   } else {
-    env_.logger.Warn("raft", "no leader is known", {{"term", status.term.value}});
+    env_.logger.Warn("raft", "no leader is known", {term, reason});
   }
   changed_.NotifyAll();
 }

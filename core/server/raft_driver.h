@@ -4,6 +4,7 @@
 #define KONSUL_CORE_SERVER_RAFT_DRIVER_H_
 
 #include <functional>
+#include <string>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -75,6 +76,10 @@ class RaftDriver {
   // After each input: lets the fiber run when there is something for it.
   void WakeIfNeeded();
   void Tick();
+  // After a wait that began with slice `since`: notes whether this server has stalled meanwhile.
+  void NoteStall(uint64_t since);
+  // The likely reason why the last leader was lost.
+  std::string ElectionReason(raft::LeaderLoss loss) const;
   // Notices what others wait for.
   void NoteChanges(const LeaderChanged& leader_changed);
 
@@ -82,6 +87,10 @@ class RaftDriver {
   env::Random random_;
   Observer* observer_;
   raft::Raft raft_;
+  const Duration election_timeout_;
+  std::string stall_;  // the last one, described for the log
+  Instant stalled_at_ = Instant::Past();
+  std::string election_reason_ = "this server has started";
   bool elections_held_ = false;
   bool abstains_ = false;
   bool leader_differs_ = false;  // from leader_, after the last input

@@ -85,6 +85,15 @@ void ServerImpl::Start(Transport& transport, fiber::Group& group) {
   run("digest-check", [this] { return RunDigestCheck(); });
 }
 
+Term ServerImpl::LeadingTerm() const {
+  const raft::Status status = raft_status();
+  return status.role == raft::Role::kLeader ? status.term : Term();
+}
+
+absl::Status ServerImpl::AwaitLeadingTermOtherThan(Term seen) {
+  return driver_.AwaitChange([this, seen] { return LeadingTerm() != seen; });
+}
+
 void ServerImpl::TraceWith(trace::Tracer& tracer) {
   tracer_ = &tracer;
   traces_.emplace(tracer);

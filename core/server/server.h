@@ -66,7 +66,8 @@ struct Options {
   uint64_t apply_lag_max = 65536;
   // Room on the disk below which writes are refused; snapshots of clients sooner.
   uint64_t disk_reserve_bytes = 0;
-  uint64_t level_max = 0;  // the highest feature level that this server offers
+  uint64_t level_max = 0;              // the highest feature level that this server offers
+  std::string disabled_features = {};  // with commas; only passed on to other servers
   Observer* observer = nullptr;
 };
 
@@ -119,6 +120,12 @@ class Server : public Consensus, public Operator, public TransportHandler {
   virtual void Configure(const SnapshotOptions& snapshots) = 0;
 
   virtual raft::Status raft_status() const = 0;
+  // The term in which this server leads; 0 if it does not.
+  virtual Term LeadingTerm() const = 0;
+  // Suspends until LeadingTerm differs from `seen`, or Cancelled.
+  virtual absl::Status AwaitLeadingTermOtherThan(Term seen) = 0;
+  // Options::disabled_features of the leader; empty if there is none.
+  virtual std::string DisabledByLeader() const = 0;
   // Whether a read has timed out waiting for the state, which is still older than that timeout.
   virtual bool IsLagging() const = 0;
   virtual Contact LatestContact() = 0;

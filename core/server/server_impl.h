@@ -80,6 +80,9 @@ class ServerImpl final : public Server {
   absl::Status Join(const std::string& address, Instant deadline) override;
   ServerStats Stats() const override;
   std::vector<std::string> ServersBelow(uint64_t level) const override;
+  Term LeadingTerm() const override;
+  absl::Status AwaitLeadingTermOtherThan(Term seen) override;
+  std::string DisabledByLeader() const override;
   void Configure(const SnapshotOptions& snapshots) override {
     snapshot_taker_.Configure(snapshots);
   }

@@ -49,7 +49,13 @@ Introduction ServerImpl::Introduce() const {
                       raft_status().last_term,
                       raft_status().term,
                       instance_,
-                      rollback_.Witnessed()};
+                      rollback_.Witnessed(),
+                      options_.disabled_features};
+}
+
+std::string ServerImpl::DisabledByLeader() const {
+  const NodeId leader = raft_status().leader;
+  return leader == options_.id ? options_.disabled_features : known_peers_.DisabledBy(leader);
 }
 
 std::map<NodeId, env::Endpoint> ServerImpl::GossipOfPeers() const {
@@ -165,6 +171,7 @@ void ServerImpl::NotePeer(const Introduction& peer) {
   known_peers_.NoteGossip(peer.id, peer.gossip_port);
   known_peers_.NoteLevel(peer.id, peer.level_max);
   known_peers_.NoteReplica(peer.id, peer.read_replica);
+  known_peers_.NoteDisabled(peer.id, peer.disabled_features);
 }
 
 void ServerImpl::Dial(NodeId id, const env::Endpoint& address) {

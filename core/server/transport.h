@@ -53,8 +53,9 @@ struct Introduction {
   Term last_term = {};  // of its last log entry; 0 from a version that does not send it
   // An older version sends none of the following.
   Term term = {};
-  uint64_t instance = 0;              // drawn at each start, so that a copy has another one
-  std::vector<Reached> reached = {};  // by the other members, as far as the sender has seen
+  uint64_t instance = 0;               // drawn at each start, so that a copy has another one
+  std::vector<Reached> reached = {};   // by the other members, as far as the sender has seen
+  std::string disabled_features = {};  // with commas
 };
 
 // A command for the leader to replicate, and its result once applied there.

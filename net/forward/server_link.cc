@@ -344,6 +344,7 @@ absl::StatusOr<bool> ServerLink::KnowsLeader(Connection& connection) {
                                                env_.After(kLookTimeout)));
   if (answer.status != 200) return absl::UnavailableError(answer.body);
   restored_ = std::string(answer.headers.Get(kRestoredHeader).value_or(""));
+  disabled_features_ = std::string(answer.headers.Get(kDisabledHeader).value_or(""));
   if (!absl::SimpleAtoi(answer.headers.Get(kEpochHeader).value_or(""), &credentials_epoch_))
     credentials_epoch_ = 0;
   return answer.body != R"("")" && !answer.headers.Has(kLaggingHeader);

@@ -24,6 +24,8 @@ inline constexpr char kLookPath[] = "/v1/status/leader";
 inline constexpr char kRestoredHeader[] = "Konsul-Restored";
 // Likewise, in a -secure cluster: the epoch of the credentials.
 inline constexpr char kEpochHeader[] = "Konsul-Credentials";
+// The features that the server or its leader has disabled, with commas.
+inline constexpr char kDisabledHeader[] = "Konsul-Disabled";
 // Present while the server is too far behind its leader to serve reads.
 inline constexpr char kLaggingHeader[] = "Konsul-Lagging";
 // How many times longer an agent of a large pool may stay silent.
@@ -113,6 +115,7 @@ class ServerLink {
                                                 Instant deadline);
   // Another text after each restore of a snapshot, as a server has said last.
   const std::string& restored() const { return restored_; }
+  const std::string& disabled_features() const { return disabled_features_; }
   uint64_t credentials_epoch() const { return credentials_epoch_; }
   // Woken when there is a connection.
   fiber::WaitList& linked() { return linked_; }
@@ -159,7 +162,7 @@ class ServerLink {
   const Places places_;
   std::vector<env::Endpoint> known_;
   env::Endpoint lost_server_;  // the last one whose connection ended; it is tried last
-  std::string restored_;
+  std::string restored_, disabled_features_;
   uint64_t credentials_epoch_ = 0;
   ClusterId cluster_;  // of the latest server that belonged to one
   env::Random random_;

@@ -40,11 +40,12 @@ Offset<wire::Introduction> EncodeHello(FlatBufferBuilder& fbb, const Hello& hell
         wire::CreateReached(fbb, each.id.value, each.term.value, each.committed.value));
   }
   const auto others = reached.empty() ? 0 : fbb.CreateVector(reached);
+  const auto disabled = m.disabled_features.empty() ? 0 : fbb.CreateString(m.disabled_features);
   return wire::CreateIntroduction(
       fbb, kProtocol, m.id.value, m.cluster.value, name, address, members, m.bootstrap_expect,
       static_cast<uint8_t>(hello.purpose), m.log_end.value, datacenter, hello.to.value, 0, proof,
       m.gossip_port, kProtocolMax, m.level_max, m.applied.value, m.digest.hi, m.digest.lo,
-      m.verified, m.read_replica, m.last_term.value, m.term.value, m.instance, others);
+      m.verified, m.read_replica, m.last_term.value, m.term.value, m.instance, others, disabled);
 }
 
 Offset<wire::Introduction> EncodeChallenge(FlatBufferBuilder& fbb, const Challenge& challenge) {
@@ -82,9 +83,11 @@ absl::StatusOr<Body> DecodeIntroduction(const wire::Introduction& m) {
   hello.introduction.name = DecodeString(m.name());
   hello.introduction.address = DecodeString(m.address());
   hello.introduction.datacenter = DecodeString(m.datacenter());
+  hello.introduction.disabled_features = DecodeString(m.disabled_features());
   // They end up in log lines before anybody is believed.
   for (const std::string* text :
-       {&hello.introduction.name, &hello.introduction.address, &hello.introduction.datacenter}) {
+       {&hello.introduction.name, &hello.introduction.address, &hello.introduction.datacenter,
+        &hello.introduction.disabled_features}) {
     if (text->size() > kTextBytesMax) return Malformed("an overlong name or address");
   }
   hello.introduction.bootstrap_expect = m.bootstrap_expect();

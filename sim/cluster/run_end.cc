@@ -132,9 +132,6 @@ std::vector<checkers::ServerResources> ResourcesOf(const Cluster& cluster, size_
     checkers::ServerResources one{server->name(), server->host().FiberNames(),
                                   server->observer().log_entries(), server->host().disk().used(),
                                   server->meter().held_for_clients()};
-    for (std::string& fiber : one.fibers) {
-      if (absl::StartsWith(fiber, "peer-")) fiber = "peer";
-    }
     servers.push_back(std::move(one));
   }
   return servers;

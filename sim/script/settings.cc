@@ -93,6 +93,7 @@ void VisitOptions(node::Options& o, const auto& visit) {
   visit("default_intention_policy", o.mesh.default_intention_policy);
   visit("docker_host", o.docker_host);
   visit("event_retention", o.event_retention);
+  visit("disable_features", o.disabled_features);
   visit("external_checks", o.external.enabled);
   visit("external_checks.targets", o.external.targets);
   visit("acl.tokens.external_checks", o.external.token);
