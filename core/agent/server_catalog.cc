@@ -9,10 +9,10 @@
 
 #include "absl/algorithm/container.h"
 #include "core/agent/remote_catalog.h"
-#include "core/anomaly/store/tally.h"
 #include "core/api/admission.h"
 #include "core/api/long_reads.h"
 #include "core/api/namespaces.h"
+#include "core/api/tally.h"
 #include "core/base/status.h"
 #include "core/catalog/access.h"
 #include "core/catalog/reader.h"
@@ -121,7 +121,7 @@ absl::StatusOr<NodeRows> ServerCatalog::Read(const std::string& node, const Toke
     return api::NoSuchNamespace(name_space_);
   const api::FrozenTables tables(node_.long_reads, node_.store);
   NodeRows rows;
-  rows.wants_latency = anomaly::Tally::Of(space == nullptr ? node_ : *space) != nullptr;
+  rows.wants_latency = api::Tally::Of(space == nullptr ? node_ : *space) != nullptr;
   KONSUL_ASSIGN_OR_RETURN(const auto found, catalog::FindNode(tables, node));
   if (found) rows.nodes.push_back(*found);
   KONSUL_RETURN_IF_ERROR(ReadRowsOf(tables, node, rows.checks));
@@ -206,9 +206,9 @@ absl::Status ServerCatalog::Report(const Latencies& latencies, Instant) {
   const api::FrozenTables tables(node.long_reads, node.store);
   for (const auto& [id, took] : latencies.instances) {
     KONSUL_ASSIGN_OR_RETURN(const auto service, catalog::FindService(tables, latencies.node, id));
-    anomaly::Tally* tally = anomaly::Tally::Of(node);
+    api::Tally* tally = api::Tally::Of(node);
     if (service && tally != nullptr &&
-        (tally->latencies.size() < anomaly::Tally::kInstancesMax ||
+        (tally->latencies.size() < api::Tally::kInstancesMax ||
          tally->latencies.contains(service->Key())))
       tally->latencies[service->Key()] = {state::ServiceNameKey(service->name),
                                           std::clamp<Duration>(took, 0s, 1h), node.env.clock.Now()};

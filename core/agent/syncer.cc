@@ -8,10 +8,10 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "core/anomaly/store/runs.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
 #include "core/catalog/alive.h"
+#include "core/catalog/holds.h"
 #include "core/catalog/server_id.h"
 #include "core/env/backoff.h"
 #include "core/state/keys.h"
@@ -44,7 +44,7 @@ bool IsRefusal(const absl::Status& status) {
 // Remediation may have lowered the weights in the catalog.
 bool IsSynced(const catalog::Service& own, catalog::Service row) {
   if (state::SameRow(own, row)) return true;
-  const auto held = row.meta.extract(remedy::kHoldMeta);
+  const auto held = row.meta.extract(catalog::kHoldMeta);
   row.weights = own.weights;
   return held && held.mapped() == absl::StrCat(own.weights.passing, ",", own.weights.warning) &&
          state::SameRow(own, row);
@@ -67,7 +67,7 @@ bool IsOfServer(const catalog::Service& service) {
   return absl::AsciiStrToLower(service.id) == "consul";
 }
 bool IsOfServer(const catalog::Check& check) {
-  return check.id == state::kAliveCheck || check.id.starts_with(remedy::kHoldCheck);
+  return check.id == state::kAliveCheck || check.id.starts_with(catalog::kHoldCheck);
 }
 
 absl::Status Syncer::CheckName() const {

@@ -5,9 +5,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "core/alert/feature.h"
 #include "core/alert/store/feature.h"
 #include "core/anomaly/store/runs.h"
 #include "core/api/execute.h"
+#include "core/api/optional.h"
+#include "core/base/mutation.h"
 #include "core/base/status.h"
 #include "core/browse/summaries.h"
 #include "core/catalog/history.h"
@@ -27,6 +30,9 @@ using Measurements = std::vector<Measurement>;
 
 constexpr Duration kFlappingWindow = 10min;
 constexpr double kSecondsPerDay = 86'400;
+// In the bytes of LongReads::Work: of comparing a rule with a subject, and of reporting a
+// violation.
+constexpr size_t kMatchWork = 8, kViolationWork = 256;
 
 std::vector<api::Reading> ReadingsOf(const api::Node& node) {
   std::vector<api::Reading> readings;
@@ -181,21 +187,23 @@ std::string Violation(const Rule& rule, const Measurement& measured) {
                       " times in 10 minutes");
 }
 
+// A database check keeps the tag while the replica responds.
+uint64_t CountLagging(const browse::Model::Service& service) {
+  return static_cast<uint64_t>(std::ranges::count_if(service.unhealthy, [](const auto& each) {
+    return each.second->own.status != browse::Status::kPassing &&
+           !each.second->health().maintenance &&
+           std::ranges::count(each.second->labels->first.tags, "replica") > 0;
+  }));
+}
+
 std::string Violation(const Rule& rule, Type type, const std::string& name,
-                      const browse::Model::Service& service) {
+                      const browse::Model::Service& service, uint64_t lagging) {
   if (type == Type::kPrimaries)
     return service.primaries < rule.threshold
                ? ""
                : absl::StrCat(name, " has ", service.primaries, " primaries");
   const uint64_t all = service.instances.size();
   if (type == Type::kReplicaLag) {
-    // A database check keeps the tag while the replica responds.
-    const auto lagging =
-        static_cast<uint64_t>(std::ranges::count_if(service.unhealthy, [](const auto& each) {
-          return each.second->own.status != browse::Status::kPassing &&
-                 !each.second->health().maintenance &&
-                 std::ranges::count(each.second->labels->first.tags, "replica") > 0;
-        }));
     return lagging < rule.threshold
                ? ""
                : absl::StrCat(name, " has lagging or stopped replicas: ", lagging, " of ", all,
@@ -219,8 +227,11 @@ absl::StatusOr<std::vector<Measurement>> Measure(api::Node& space) {
   KONSUL_RETURN_IF_ERROR(space.long_reads.AwaitTurn());
   const api::FrozenTables tables(space.long_reads, space.store);
   KONSUL_RETURN_IF_ERROR(CountFailures(tables, WallNow(space) - kFlappingWindow, out));
-  KONSUL_RETURN_IF_ERROR(MeasureAnomalies(tables, out));
-  KONSUL_RETURN_IF_ERROR(MeasureRemediation(tables, WallNow(space), out));
+  // The rows of a disabled feature are outdated.
+  if (!api::IsDisabled(space, anomaly::kFeatureName))
+    KONSUL_RETURN_IF_ERROR(MeasureAnomalies(tables, out));
+  if (!api::IsDisabled(space, remedy::kFeatureName))
+    KONSUL_RETURN_IF_ERROR(MeasureRemediation(tables, WallNow(space), out));
   if (space.scope != 0) KONSUL_RETURN_IF_ERROR(MeasureQuotas(tables, space.name_space, out));
   KONSUL_RETURN_IF_ERROR(tables.status());
   return out;
@@ -233,8 +244,11 @@ absl::Status Evaluate(api::Node& space, const std::vector<Rule>& rules,
     Type type;
     bool matched = false;
   };
+  // Returns the cost.
   const auto report = [&](const Rule& rule, const std::string& subject, std::string summary) {
-    if (!summary.empty()) found(rule, {.subject = subject, .service = subject}, std::move(summary));
+    if (summary.empty()) return size_t{0};
+    found(rule, {.subject = subject, .service = subject}, std::move(summary));
+    return kViolationWork;
   };
   std::vector<OfServices> of_services;
   for (const Rule& rule : rules) {
@@ -244,28 +258,34 @@ absl::Status Evaluate(api::Node& space, const std::vector<Rule>& rules,
       if (each.type != type || !Matches(rule.service, each.service)) continue;
       if (std::string summary = Violation(rule, each); !summary.empty())
         found(rule, each, std::move(summary));
+      KONSUL_RETURN_IF_ERROR(space.long_reads.Work(kViolationWork));
     }
-    KONSUL_RETURN_IF_ERROR(space.long_reads.Work(8 * measurements.size()));
+    KONSUL_RETURN_IF_ERROR(space.long_reads.Work(kMatchWork * measurements.size()));
   }
   // The model of the catalog is not loaded until it is read.
   if (of_services.empty()) return absl::OkStatus();
   KONSUL_RETURN_IF_ERROR(space.Get<browse::Summaries>().ForEachService(
       [&](const std::string& name, const auto& service) {
+        const uint64_t lagging = CountLagging(service);
+        size_t work = kMatchWork * (of_services.size() + service.unhealthy.size());
         for (OfServices& each : of_services) {
           if (!Matches(each.rule.service, name)) continue;
           each.matched = true;
-          report(each.rule, name, Violation(each.rule, each.type, name, service));
+          work += report(each.rule, name, Violation(each.rule, each.type, name, service, lagging));
         }
+        return mutation::On(Mutation::kRulesAreFree) ? 0 : work;
       }));
   for (const OfServices& each : of_services) {
     const std::string name = state::ServiceNameKey(each.rule.service);
     if (!each.matched && !name.empty() && !name.ends_with('*'))
-      report(each.rule, name, Violation(each.rule, each.type, name, {}));
+      report(each.rule, name, Violation(each.rule, each.type, name, {}, 0));
   }
   return absl::OkStatus();
 }
 
 absl::Status ReportOwnCertificate(api::Node& node) {
+  if (node.cluster.Stats().removed || node.consensus.LeaderAddress().empty())
+    return absl::AbortedError("no leader");
   ReportCertificate report{node.options.name};
   for (const api::Reading& each : ReadingsOf(node)) {
     if (each.name == "konsul_tls_certificate_expiry_seconds" &&

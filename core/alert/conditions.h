@@ -37,9 +37,6 @@ using Found = absl::FunctionRef<void(const Rule&, const Measurement&, std::strin
 absl::Status Evaluate(api::Node& space, const std::vector<Rule>& rules,
                       const std::vector<Measurement>& measurements, Found found);
 
-// On every server. Writes only if the certificate has changed and a rule could be about it.
-absl::Status ReportOwnCertificate(api::Node& node);
-
 }  // namespace konsul::alert
 
 #endif  // KONSUL_CORE_ALERT_CONDITIONS_H_

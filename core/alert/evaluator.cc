@@ -3,6 +3,7 @@
 // (docs/internals/decisions/0050-alerts-and-timeline.md).
 #include <algorithm>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 
@@ -14,6 +15,7 @@
 #include "core/api/execute.h"
 #include "core/api/namespaces.h"
 #include "core/api/runtimes.h"
+#include "core/api/supervisor.h"
 #include "core/base/status.h"
 #include "core/portal/facts.h"
 #include "core/record/text.h"
@@ -24,7 +26,13 @@ namespace konsul::alert {
 namespace {
 
 constexpr size_t kInDefaultMax = 5000, kInNamespaceMax = 1000;  // violations
-constexpr size_t kDiagnosesMax = 16;                            // in one round
+// Whatever the other namespaces use, each can have so many violations, and one diagnosis in a
+// round.
+constexpr size_t kGuaranteed = 32;
+constexpr size_t kDiagnosesMax = 16;  // in one round
+// Evaluation gets about 2% of the time. A namespace that costs more waits alone.
+constexpr int kPauseFactor = 50;
+constexpr Duration kSharedCostMax = 20ms;
 constexpr size_t kUpdateRowsMax = 64, kCausesSent = 3, kUndoBytesMax = 1024;
 constexpr Duration kResolvedKept = 24h;
 
@@ -34,32 +42,29 @@ std::string IdentityOf(const Alert& alert) {
                       alert.subject);
 }
 
+std::string IdentityOf(const std::string& name_space, const Rule& rule,
+                       const std::string& subject) {
+  return absl::StrCat(name_space, "/", rule.name, "/", rule.type, "/", rule.severity, "/", subject);
+}
+
 // It brings its own cause, and gets no recovery message.
 bool IsNotice(const Alert& alert) { return TypeNamed(alert.type) == Type::kRemediation; }
 
-// Lives for one term as leader.
-class Evaluator {
+class Evaluator final : public api::Job {
  public:
-  Evaluator(api::Node& node, Term term) : node_(node), runtime_(node.Get<Runtime>()), term_(term) {}
-  ~Evaluator() { runtime_.firing = runtime_.omitted = 0; }
-  Evaluator(const Evaluator&) = delete;
-  Evaluator& operator=(const Evaluator&) = delete;
+  explicit Evaluator(api::Node& node) : node_(node), runtime_(node.Get<Runtime>()) {}
+  ~Evaluator() override { runtime_.firing = runtime_.omitted = 0; }
 
-  bool Leads() const {
-    const server::ServerStats stats = node_.cluster.Stats();
-    return stats.role == raft::Role::kLeader && stats.term == term_;
+  std::optional<Duration> pause() const override {
+    return std::clamp<Duration>(kPauseFactor * cost_, 1s, kMeasureInterval);
   }
-  // Until the next round: a large catalog gets about 2% of the time.
-  Duration pause() const { return std::clamp<Duration>(50 * cost_, 1s, kMeasureInterval); }
 
-  absl::Status Round() {
-    // A new leader may not have applied everything yet.
+  absl::Status Round() override {
+    // After an error, a write may have been committed and not applied yet.
     if (base_ == 0) KONSUL_RETURN_IF_ERROR(Confirm());
     KONSUL_RETURN_IF_ERROR(Load());
-    const Instant began = node_.env.clock.Now();
     now_ = record::FormatRfc3339(node_.env.clock.WallNow());
     KONSUL_RETURN_IF_ERROR(ObserveAll());
-    cost_ = node_.env.clock.Now() - began;
     KONSUL_RETURN_IF_ERROR(Reconcile());
     for (auto& [name, sender] : senders_)
       KONSUL_RETURN_IF_ERROR(sender.Dispatch(alerts_, [this] { return Confirm(); }));
@@ -74,20 +79,25 @@ class Evaluator {
     bool due = false;    // it has held for the rule's For
   };
 
+  // Of a namespace.
+  struct Observed {
+    uint64_t scope = 0;
+    std::vector<Measurement> measurements = {};
+    Instant remeasure = Instant::Past(), due = Instant::Past();
+    uint64_t round = 0;  // in which its rules were last evaluated
+    double omitted = 0;
+  };
+
   // A deposed leader neither writes nor sends what it concluded from outdated tables.
-  absl::Status Confirm() const {
-    KONSUL_RETURN_IF_ERROR(
-        node_.consensus.ReadBarrier(server::Consistency::kConsistent, node_.ReadDeadline())
-            .status());
-    return Leads() ? absl::OkStatus() : absl::AbortedError("leadership lost");
-  }
+  absl::Status Confirm() const { return node_.Get<api::Supervisor>().Confirm(); }
 
   absl::Status Load() {
     const api::FrozenTables tables(node_.long_reads, node_.store);
     KONSUL_ASSIGN_OR_RETURN(const auto destinations, state::ListRows<Destination>(tables));
     KONSUL_ASSIGN_OR_RETURN(const Index changed, state::LastChange(tables, Alert::kTable));
     if (std::exchange(base_, 0) != changed.value) {
-      alerts_.clear();
+      for (; !alerts_.empty(); alerts_.erase(alerts_.begin()))
+        KONSUL_RETURN_IF_ERROR(node_.long_reads.Work(0));
       firing_.clear();
       KONSUL_RETURN_IF_ERROR(state::ScanRows<Alert>(tables, "", [&](Alert row) {
         if (row.fires()) firing_.insert(IdentityOf(row));
@@ -105,32 +115,51 @@ class Evaluator {
 
   absl::Status ObserveAll() {
     ++round_;
-    omitted_ = 0;
+    cost_ = {};
     in_maintenance_.clear();
-    if (node_.env.clock.Now() >= remeasure_) {
-      measured_.clear();
-      remeasure_ = node_.env.After(kMeasureInterval);
-    }
-    KONSUL_RETURN_IF_ERROR(Observe(node_));
+    KONSUL_RETURN_IF_ERROR(ObserveIfDue(node_));
     for (const std::string& name : node_.namespaces->Names()) {
-      if (const auto space = node_.namespaces->Find(name)) KONSUL_RETURN_IF_ERROR(Observe(*space));
+      if (const auto space = node_.namespaces->Find(name))
+        KONSUL_RETURN_IF_ERROR(ObserveIfDue(*space));
     }
-    std::erase_if(conditions_, [&](const auto& each) { return each.second.round != round_; });
+    std::erase_if(observed_, [&](const auto& each) { return SpaceNamed(each.first) == nullptr; });
+    for (auto each = conditions_.begin(); each != conditions_.end();) {
+      KONSUL_RETURN_IF_ERROR(node_.long_reads.Work(0));
+      const auto space = observed_.find(each->second.alert.name_space);
+      const bool holds = space != observed_.end() && each->second.round >= space->second.round;
+      each = holds ? std::next(each) : conditions_.erase(each);
+    }
     return absl::OkStatus();
   }
 
-  absl::Status Observe(api::Node& space) {
-    KONSUL_RETURN_IF_ERROR(space.long_reads.AwaitTurn());
+  absl::Status ObserveIfDue(api::Node& space) {
+    Observed& observed = observed_[space.name_space];
+    if (observed.scope != space.scope) observed = {space.scope};
+    const Instant began = node_.env.clock.Now();
+    if (began < observed.due) return absl::OkStatus();
+    KONSUL_RETURN_IF_ERROR(Observe(space, observed));
+    observed.round = round_;
+    const Duration took = node_.env.clock.Now() - began;
+    cost_ += std::min(took, kSharedCostMax);
+    if (took > kSharedCostMax)
+      observed.due = node_.env.After(std::min<Duration>(kPauseFactor * took, kMeasureInterval));
+    return absl::OkStatus();
+  }
+
+  absl::Status Observe(api::Node& space, Observed& observed) {
+    KONSUL_RETURN_IF_ERROR(space.long_reads.Work(4096));
     std::optional<api::FrozenTables> tables(std::in_place, space.long_reads, space.store);
     KONSUL_ASSIGN_OR_RETURN(auto rules, ListRules(*tables, space.scope == 0));
     std::erase_if(rules, [](const Rule& rule) { return rule.disabled; });
     KONSUL_ASSIGN_OR_RETURN(const auto silences, state::ListRows<Silence>(*tables));
     KONSUL_RETURN_IF_ERROR(tables->status());
     tables.reset();
-    if (!measured_.contains(space.scope)) {
-      KONSUL_ASSIGN_OR_RETURN(auto measurements, Measure(space));
-      measured_[space.scope] = std::move(measurements);
+    if (node_.env.clock.Now() >= observed.remeasure) {
+      const Instant next = node_.env.After(kMeasureInterval);
+      KONSUL_ASSIGN_OR_RETURN(observed.measurements, Measure(space));
+      observed.remeasure = next;
     }
+    observed.omitted = 0;
     const Instant now = node_.env.clock.Now();
     // '0' follows '/'.
     auto count =
@@ -138,6 +167,16 @@ class Evaluator {
                                           conditions_.lower_bound(space.name_space + "0")));
     const auto note = [&](const Rule& rule, const Measurement& of, std::string summary,
                           bool may_begin = true) {
+      const std::string identity = IdentityOf(space.name_space, rule, of.subject);
+      if (summary == kInMaintenance) {
+        if (firing_.contains(identity)) in_maintenance_.insert(identity);
+        return;
+      }
+      const bool fits = conditions_.contains(identity) || HasRoom(space, ++count);
+      if (!firing_.contains(identity) && (!fits || !may_begin)) {
+        observed.omitted += may_begin ? 1 : 0;
+        return;
+      }
       Alert alert{.rule = rule.name,
                   .type = rule.type,
                   .name_space = space.name_space,
@@ -148,18 +187,6 @@ class Evaluator {
                   .description = rule.description,
                   .output = of.output};
       if (!of.cause.empty()) alert.causes = {of.cause};
-      const std::string identity = IdentityOf(alert);
-      if (alert.summary == kInMaintenance) {
-        if (firing_.contains(identity)) in_maintenance_.insert(identity);
-        return;
-      }
-      const bool fits = conditions_.contains(identity) ||
-                        (++count <= (space.scope == 0 ? kInDefaultMax : kInNamespaceMax) &&
-                         conditions_.size() < Alert::kRowsMax);
-      if (!firing_.contains(identity) && (!fits || !may_begin)) {
-        omitted_ += may_begin ? 1 : 0;
-        return;
-      }
       alert.silenced = std::ranges::any_of(silences.rows, [&](const Silence& each) {
         return now_ < each.ends && Matches(each.rule, alert.rule) &&
                Matches(each.service, alert.service);
@@ -182,17 +209,24 @@ class Evaluator {
              sender.failures() >= rule.threshold);
       }
     }
-    return Evaluate(space, rules, measured_[space.scope], note);
+    return Evaluate(space, rules, observed.measurements, note);
   }
 
-  // Null if its namespace is deleted.
-  std::shared_ptr<api::Node> SpaceOf(const Alert& alert) const {
-    if (alert.name_space != node_.name_space) return node_.namespaces->Find(alert.name_space);
+  // For a namespace's violation with this number, from 1.
+  bool HasRoom(const api::Node& space, size_t number) const {
+    if (number <= kGuaranteed) return true;
+    return number <= (space.scope == 0 ? kInDefaultMax : kInNamespaceMax) &&
+           conditions_.size() < Alert::kRowsMax;
+  }
+
+  // Null if the namespace is deleted.
+  std::shared_ptr<api::Node> SpaceNamed(const std::string& name) const {
+    if (name != node_.name_space) return node_.namespaces->Find(name);
     return {std::shared_ptr<api::Node>(), &node_};  // not owned
   }
 
   absl::Status FindOwner(Alert& alert) const {
-    const auto space = SpaceOf(alert);
+    const auto space = SpaceNamed(alert.name_space);
     if (space == nullptr || alert.service.empty()) return absl::OkStatus();
     const api::FrozenTables tables(space->long_reads, space->store);
     KONSUL_ASSIGN_OR_RETURN(
@@ -204,7 +238,7 @@ class Evaluator {
 
   // Attaches the likely causes. An alert fires without them rather than not at all.
   void Diagnose(Alert& alert) const {
-    const auto space = SpaceOf(alert);
+    const auto space = SpaceNamed(alert.name_space);
     if (space == nullptr) return;
     const api::FrozenTables tables(space->long_reads, space->store);
     auto found = timeline::Read(*space, tables, {}, {.service = alert.service, .limit = 0});
@@ -229,7 +263,7 @@ class Evaluator {
   std::string FinalSummary(const Alert& alert) const {
     if (in_maintenance_.contains(IdentityOf(alert)))
       return absl::StrCat(alert.service, " has not recovered, but ", kInMaintenance);
-    const auto space = SpaceOf(alert);
+    const auto space = SpaceNamed(alert.name_space);
     if (!alert.service.empty() &&
         (space == nullptr ||
          !space->store.Read()->Get(state::Table::kServiceChanges, alert.service)))
@@ -273,26 +307,59 @@ class Evaluator {
 
   // Adds the alerts that are due, and returns their IDs.
   absl::StatusOr<std::set<std::string>> Fire(uint64_t base) {
-    std::set<std::string> ids;
+    std::set<std::string> ids, diagnosed;  // the latter are namespaces
     for (const auto& [identity, condition] : conditions_) {
       KONSUL_RETURN_IF_ERROR(node_.long_reads.Work(0));
-      if (!condition.due || firing_.size() >= Alert::kRowsMax || !firing_.insert(identity).second)
-        continue;
+      if (!condition.due || firing_.contains(identity)) continue;
+      firing_.insert(identity);
       // Only one Update with this base succeeds.
       const std::string id =
           absl::StrCat(absl::Hex(base, absl::kZeroPad14), absl::Hex(ids.size(), absl::kZeroPad4));
       Alert& alert = alerts_[id] = condition.alert;
       alert.id = id;
       alert.starts = now_;
+      KONSUL_RETURN_IF_ERROR(node_.long_reads.Work(1024));
       KONSUL_RETURN_IF_ERROR(FindOwner(alert));
-      if (!alert.service.empty() && !IsNotice(alert) && ids.size() < kDiagnosesMax) {
-        // A timeline has many empty scans, which Work does not count.
+      const bool has_turn = ids.size() < kDiagnosesMax || !diagnosed.contains(alert.name_space);
+      if (!alert.service.empty() && !IsNotice(alert) && has_turn) {
+        diagnosed.insert(alert.name_space);
         KONSUL_RETURN_IF_ERROR(node_.env.scheduler.YieldInBackground());
         Diagnose(alert);
       }
       ids.insert(id);
     }
     return ids;
+  }
+
+  // Deletes resolved alerts: old ones, and while the table is full, those of the namespaces that
+  // have more than an equal part of it.
+  absl::Status Evict(std::set<std::string>& changed) {
+    const std::string old =
+        record::FormatRfc3339({node_.env.clock.WallNow().ns - kResolvedKept.count()});
+    std::map<std::string, size_t> rows;
+    for (const auto& [id, alert] : alerts_) {
+      KONSUL_RETURN_IF_ERROR(node_.long_reads.Work(0));
+      ++rows[alert.name_space];
+    }
+    for (const bool undelivered : {false, true}) {
+      for (auto each = alerts_.begin(); each != alerts_.end();) {
+        KONSUL_RETURN_IF_ERROR(node_.long_reads.Work(0));
+        const Alert& alert = each->second;
+        const bool is_surplus = alerts_.size() > Alert::kRowsMax &&
+                                rows[alert.name_space] > Alert::kRowsMax / rows.size();
+        const bool goes = !alert.fires() && alert.pending.empty() != undelivered &&
+                          (is_surplus || (!undelivered && alert.ends < old));
+        if (!goes) {
+          ++each;
+          continue;
+        }
+        changed.insert(alert.id);
+        --rows[alert.name_space];
+        if (undelivered) ++runtime_.dropped;
+        each = alerts_.erase(each);
+      }
+    }
+    return absl::OkStatus();
   }
 
   // Changes the alerts in memory, then in the log. After an error they are loaded again.
@@ -305,18 +372,7 @@ class Evaluator {
       KONSUL_RETURN_IF_ERROR(node_.long_reads.Work(16 * senders_.size()));
       if (Advance(alert, delivered)) changed.insert(id);
     }
-    const std::string old =
-        record::FormatRfc3339({node_.env.clock.WallNow().ns - kResolvedKept.count()});
-    for (const bool undelivered : {false, true}) {
-      for (auto each = alerts_.begin(); each != alerts_.end();) {
-        const Alert& alert = each->second;
-        const bool goes = !alert.fires() && alert.pending.empty() != undelivered &&
-                          (alerts_.size() > Alert::kRowsMax || (!undelivered && alert.ends < old));
-        if (goes) changed.insert(alert.id);
-        if (goes && undelivered) ++runtime_.dropped;
-        each = goes ? alerts_.erase(each) : std::next(each);
-      }
-    }
+    KONSUL_RETURN_IF_ERROR(Evict(changed));
     KONSUL_CHECK(firing_.size() <= alerts_.size() && firing_.size() <= conditions_.size());
     if (!changed.empty()) KONSUL_RETURN_IF_ERROR(Confirm());
     for (const std::string& id : changed) {
@@ -332,22 +388,20 @@ class Evaluator {
       for (const auto& [id, status] : delivered[name]) sender.delivered.erase(id);
     }
     runtime_.firing = static_cast<double>(firing_.size());
-    runtime_.omitted = omitted_;
+    runtime_.omitted = 0;
+    for (const auto& [name, observed] : observed_) runtime_.omitted += observed.omitted;
     return absl::OkStatus();
   }
 
   api::Node& node_;
   Runtime& runtime_;
-  const Term term_;
   uint64_t base_ = 0;                    // the table's index that the next two reflect; 0: none
   std::map<std::string, Alert> alerts_;  // by ID
   std::set<std::string> firing_;         // identities
-  std::map<std::string, Condition> conditions_;            // by identity
-  std::map<uint64_t, std::vector<Measurement>> measured_;  // by namespace ID
+  std::map<std::string, Condition> conditions_;  // by identity
+  std::map<std::string, Observed> observed_;     // by namespace
   std::set<std::string> in_maintenance_;  // identities that this round resolves for that reason
-  Instant remeasure_ = Instant::Past();
   uint64_t round_ = 0;
-  double omitted_ = 0;
   std::string now_;
   Duration cost_{};
   std::map<std::string, Sender> senders_;
@@ -359,26 +413,8 @@ void AddRuntimes(api::Runtimes& runtimes) {
   runtimes.Add<Runtime>(runtimes.settings().Get<telemetry::Means>());
 }
 
-void RunAlerts(const api::TaskContext& context) {
-  api::Node& node = context.node;
-  std::optional<Evaluator> evaluator;
-  Instant report = node.env.After(kMeasureInterval);
-  absl::Status logged;
-  while (node.env.Sleep(evaluator ? evaluator->pause() : 1s).ok()) {
-    if (evaluator && !evaluator->Leads()) evaluator.reset();
-    const server::ServerStats stats = node.cluster.Stats();
-    if (stats.level < Alert::kLevel || stats.removed || node.consensus.LeaderAddress().empty())
-      continue;
-    if (!evaluator && stats.role == raft::Role::kLeader) evaluator.emplace(node, stats.term);
-    absl::Status status = evaluator ? evaluator->Round() : absl::OkStatus();
-    if (node.env.clock.Now() >= report) {
-      status.Update(ReportOwnCertificate(node));
-      report = node.env.After(1min);
-    }
-    if (!status.ok() && status != logged && !absl::IsAborted(status) && !absl::IsCancelled(status))
-      node.env.logger.Warn("alerts", "evaluation failed", {{"error", status.message()}});
-    logged = status;
-  }
+std::unique_ptr<api::Job> MakeEvaluator(api::Node& node) {
+  return std::make_unique<Evaluator>(node);
 }
 
 }  // namespace konsul::alert

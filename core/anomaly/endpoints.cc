@@ -6,7 +6,7 @@
 #include "core/anomaly/capacity.h"
 #include "core/anomaly/feature.h"
 #include "core/anomaly/prometheus.h"
-#include "core/anomaly/task_loop.h"
+#include "core/anomaly/timing.h"
 #include "core/api/flag.h"
 #include "core/api/list.h"
 #include "core/record/json_reader.h"

@@ -6,7 +6,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "core/anomaly/capacity.h"
-#include "core/anomaly/task_loop.h"
+#include "core/anomaly/timing.h"
 #include "core/api/execute.h"
 #include "core/base/hash.h"
 #include "core/record/text.h"
@@ -45,6 +45,14 @@ std::string TitleOf(const Series& series) {
 }
 
 }  // namespace
+
+absl::Status RetryOverload(const api::Node& node, absl::FunctionRef<absl::Status()> write) {
+  for (const Instant end = node.env.After(1min);;) {
+    absl::Status status = write();
+    if (!absl::IsResourceExhausted(status) || node.env.clock.Now() > end) return status;
+    KONSUL_RETURN_IF_ERROR(node.env.Sleep(50ms));
+  }
+}
 
 void Monitors::AppendMetrics(std::vector<api::Reading>& out) {
   out.push_back(

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "core/anomaly/model/detector.h"
 #include "core/anomaly/store/series.h"
 #include "core/api/node.h"
@@ -18,6 +19,11 @@
 namespace konsul::anomaly {
 
 inline constexpr size_t kSeriesMax = 10'000, kSeriesInNamespaceMax = 2000;
+inline constexpr size_t kSeriesGuaranteed = 32;  // of a namespace, whatever the others use
+
+// Repeats `write` for up to a minute while the leader is overloaded: an error discards samples, and
+// the overload may be the anomaly in them. Returns the last result.
+absl::Status RetryOverload(const api::Node& node, absl::FunctionRef<absl::Status()> write);
 
 class Monitor;
 

@@ -11,10 +11,10 @@
 #include "core/anomaly/feature.h"
 #include "core/anomaly/monitor.h"
 #include "core/anomaly/prometheus.h"
-#include "core/anomaly/store/tally.h"
-#include "core/anomaly/task_loop.h"
+#include "core/anomaly/timing.h"
 #include "core/api/execute.h"
 #include "core/api/runtimes.h"
+#include "core/api/tally.h"
 #include "core/base/contain.h"
 #include "core/browse/summaries.h"
 #include "core/catalog/service.h"
@@ -38,7 +38,7 @@ uint64_t OwnInterval(const std::vector<Watch>& watches) {
 }
 
 absl::Status SendReport(api::Node& node, const std::vector<Watch>& watches, Duration elapsed) {
-  auto& tally = node.Get<Tally>();
+  auto& tally = node.Get<api::Tally>();
   std::map<std::string, Report::Service> services;
   for (const auto& [name, count] : std::exchange(tally.lookups, {})) {
     KONSUL_RETURN_IF_ERROR(node.long_reads.Work(0));
@@ -70,11 +70,10 @@ absl::Status SendReport(api::Node& node, const std::vector<Watch>& watches, Dura
   return RetryOverload(node, [&] { return api::ExecuteAsServer(node, command).status(); });
 }
 
-// Lives for one term as leader.
+// Lives until the first error of its term.
 class Sampler {
  public:
-  Sampler(api::Node& node, Term term_in)
-      : term(term_in), node_(node), monitor_(node_), queries_(node_.env.scheduler) {}
+  explicit Sampler(api::Node& node) : node_(node), monitor_(node_), queries_(node_.env.scheduler) {}
 
   absl::Status Round(const std::vector<Watch>& watches, uint64_t now) {
     if (last_ == 0) KONSUL_RETURN_IF_ERROR(monitor_.Load());
@@ -105,8 +104,6 @@ class Sampler {
     }
     return stores ? monitor_.Store(watches, now) : absl::OkStatus();
   }
-
-  const Term term;
 
  private:
   struct Result {
@@ -211,14 +208,16 @@ class Sampler {
   absl::Status SampleOwn(uint64_t step, uint64_t now) {
     std::map<std::string, Service> services;
     const auto add = [&](const std::string& name, const browse::Model::Service& service) {
+      const size_t work = 8 * watches_.size();
       if (services.size() > kSeriesMax || name.size() > kServiceNameMax ||
           service.instances.empty() || WatchOf(watches_, name, kHealthy) == nullptr)
-        return;
+        return work;
       // Maintenance is intended.
       const uint64_t failing =
           service.counts[static_cast<size_t>(browse::Status::kCritical)] - service.maintenance;
       services[name] = {static_cast<double>(service.instances.size() - failing), 0,
                         std::string(service.instances.begin()->first)};
+      return work;
     };
     if (step != 0) KONSUL_RETURN_IF_ERROR(node_.Get<browse::Summaries>().ForEachService(add));
     const api::FrozenTables tables(node_.long_reads, node_.store);
@@ -275,45 +274,79 @@ class Sampler {
   fiber::Group queries_;
 };
 
+absl::StatusOr<std::vector<Watch>> ListWatches(api::Node& node) {
+  const api::FrozenTables tables(node.long_reads, node.store);
+  KONSUL_ASSIGN_OR_RETURN(auto watches, state::ListRows<Watch>(tables));
+  KONSUL_RETURN_IF_ERROR(tables.status());
+  return std::move(watches.rows);
+}
+
+// Until `offset` after the next full second.
+Duration UntilNextSecond(const api::Node& node, Duration offset) {
+  return 1s + offset - WallTimeOf(node) % 1s;
+}
+
+class ReportJob final : public api::Job {
+ public:
+  explicit ReportJob(api::Node& node) : node_(node), tally_(node.Get<api::Tally>()) {}
+
+  absl::Status Round() override {
+    KONSUL_ASSIGN_OR_RETURN(const std::vector<Watch> watches, ListWatches(node_));
+    const std::chrono::seconds step(OwnInterval(watches));
+    const Instant now = node_.env.clock.Now();
+    const Duration previous = std::exchange(wall_, WallTimeOf(node_));
+    const bool was_enabled = std::exchange(tally_.enabled, step > 0s);
+    if (!was_enabled || !tally_.enabled) {
+      reported_ = now;
+      tally_.lookups.clear();
+      tally_.latencies.clear();
+      return absl::OkStatus();
+    }
+    if (wall_ / step == previous / step) return absl::OkStatus();
+    const Duration elapsed = now - std::exchange(reported_, now);
+    return SendReport(node_, watches, elapsed);
+  }
+  std::optional<Duration> pause() const override { return UntilNextSecond(node_, 10ms); }
+
+ private:
+  api::Node& node_;
+  api::Tally& tally_;
+  Instant reported_ = node_.env.clock.Now();
+  Duration wall_{};  // of the last round
+};
+
+class SampleJob final : public api::Job {
+ public:
+  explicit SampleJob(api::Node& node) : node_(node) {}
+
+  absl::Status Round() override {
+    KONSUL_ASSIGN_OR_RETURN(const std::vector<Watch> watches, ListWatches(node_));
+    if (!sampler_) sampler_.emplace(node_);
+    absl::Status status = sampler_->Round(watches, static_cast<uint64_t>(WallTimeOf(node_) / 1s));
+    if (!status.ok()) sampler_.reset();
+    return status;
+  }
+  // After the servers' reports.
+  std::optional<Duration> pause() const override { return UntilNextSecond(node_, 100ms); }
+
+ private:
+  api::Node& node_;
+  std::optional<Sampler> sampler_;
+};
+
 }  // namespace
 
 void AddRuntimes(api::Runtimes& runtimes) {
-  runtimes.Add<Tally>();
+  runtimes.Add<api::Tally>();
   if (runtimes.node().scope == 0) runtimes.Add<Monitors>();
 }
 
-void RunWatches(const api::TaskContext& context) {
-  api::Node& node = context.node;
-  auto& tally = node.Get<Tally>();
-  std::optional<Sampler> sampler;
-  Instant reported = node.env.clock.Now();
-  Duration wall{};  // of the last round
-  const auto is_used = [&] {
-    return HasRows(node, Watch::kTable) || HasRows(node, kStateTable, kSeriesRow);
-  };
-  RunTaskLoop(context, "anomalies", {Watch::kTable}, is_used, [&](Term term) -> absl::Status {
-    std::optional<api::FrozenTables> tables(std::in_place, node.long_reads, node.store);
-    KONSUL_ASSIGN_OR_RETURN(const auto watches, state::ListRows<Watch>(*tables));
-    KONSUL_RETURN_IF_ERROR(tables->status());
-    tables.reset();
-    if (sampler && sampler->term != term) sampler.reset();
-    const std::chrono::seconds step(OwnInterval(watches.rows));
-    const Instant now = node.env.clock.Now();
-    const Duration previous = std::exchange(wall, WallTimeOf(node));
-    if (!std::exchange(tally.enabled, step > 0s) || !tally.enabled) {
-      reported = now;
-      tally.lookups.clear();
-      tally.latencies.clear();
-    } else if (wall / step != previous / step) {
-      KONSUL_RETURN_IF_ERROR(SendReport(node, watches.rows, now - std::exchange(reported, now)));
-    }
-    if (term == Term()) return absl::OkStatus();
-    if (!sampler) sampler.emplace(node, term);
-    absl::Status status =
-        sampler->Round(watches.rows, static_cast<uint64_t>(WallTimeOf(node) / 1s));
-    if (!status.ok()) sampler.reset();
-    return status;
-  });
+std::unique_ptr<api::Job> MakeReportJob(api::Node& node) {
+  return std::make_unique<ReportJob>(node);
+}
+
+std::unique_ptr<api::Job> MakeSampleJob(api::Node& node) {
+  return std::make_unique<SampleJob>(node);
 }
 
 }  // namespace konsul::anomaly

@@ -132,6 +132,7 @@ void FrozenTables::Scan(
     state::Table table, absl::string_view from,
     const std::function<bool(absl::string_view, absl::string_view)>& visit) const {
   if (!GiveWay()) return;
+  reads_.Count(LongReads::kRowBytes);  // also a scan that finds nothing takes time
   const auto shown = [&](absl::string_view key, absl::string_view value) {
     Count(key, value);
     return visit(key, value) && GiveWay();

@@ -14,7 +14,7 @@
 namespace konsul::api {
 namespace {
 
-constexpr Duration kBarrierRetry = 100ms;
+constexpr Duration kBarrierRetry = 100ms, kRestartPause = 5s;
 
 bool IsUsed(const Node& node, const LeaderTask& task) {
   bool used = task.used_by.front().table == state::Table::kNone;
@@ -144,6 +144,11 @@ bool Supervisor::RunJob(const Assignment& assignment) {
     }
     logged = status;
     if (is_last && status.ok()) return true;
+    if (absl::IsInternal(status)) {
+      // An exception may have left the job half changed, so another one takes over.
+      node.env.Sleep(kRestartPause).IgnoreError();
+      return true;
+    }
     if (!node.env.Sleep(job->pause().value_or(task.interval)).ok()) return true;
   }
 }

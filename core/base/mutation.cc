@@ -196,6 +196,8 @@ const std::vector<Named>& All() {
        "a write is accepted although its prefix got a new schema after the value was validated"},
       {Mutation::kTemplateBeforeAnswers, "template-before-answers",
        "a template is written before its questions are answered: a good file becomes an empty one"},
+      {Mutation::kRulesAreFree, "rules-are-free",
+       "alert rules are evaluated for hundreds of services in one time slice"},
       {Mutation::kHashOrder, "hash-order",
        "heartbeats leave in the order of a hash table of addresses"},
   };

@@ -117,6 +117,7 @@ enum class Mutation {
   kEndpointUpdateLost,
   kSchemaCheckedStale,
   kTemplateBeforeAnswers,
+  kRulesAreFree,
   kHashOrder,
 };
 

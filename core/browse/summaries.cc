@@ -38,15 +38,12 @@ absl::Status Summaries::Update(const api::FrozenTables& tables) {
 }
 
 absl::Status Summaries::ForEachService(
-    absl::FunctionRef<void(const std::string&, const Model::Service&)> visit) {
+    absl::FunctionRef<size_t(const std::string&, const Model::Service&)> visit) {
   KONSUL_RETURN_IF_ERROR(mutex_.Lock(node_.ReadDeadline()));
   const fiber::MutexLock lock(mutex_);
-  const api::FrozenTables tables(node_.long_reads, node_.store);
-  KONSUL_RETURN_IF_ERROR(Update(tables));
-  for (const auto& [name, service] : model_.services) {
-    KONSUL_RETURN_IF_ERROR(tables.Work(kEntryWork));
-    visit(name, service);
-  }
+  KONSUL_RETURN_IF_ERROR(Update(api::FrozenTables(node_.long_reads, node_.store)));
+  for (const auto& [name, service] : model_.services)
+    KONSUL_RETURN_IF_ERROR(node_.long_reads.Work(visit(name, service)));
   return absl::OkStatus();
 }
 

@@ -32,10 +32,10 @@ class Summaries final : public api::Runtime {
   // At least the index at which a lock was last acquired or released, which no table records.
   Index LocksIndex();
 
-  // Visits the services by name, regardless of ACLs. Suspends, and returns the errors of
-  // api::FrozenTables.
+  // Visits the services by name, regardless of ACLs. `visit` returns the cost of its work, in the
+  // bytes of LongReads::Work. Suspends between visits, and returns the errors of api::FrozenTables.
   absl::Status ForEachService(
-      absl::FunctionRef<void(const std::string&, const Model::Service&)> visit);
+      absl::FunctionRef<size_t(const std::string&, const Model::Service&)> visit);
 
  private:
   friend class View;

@@ -340,7 +340,8 @@ api::Endpoints ExplainEndpoints() {
            .handler = &ExplainService,
            .reads = api::Reads::kBlocking,
            .parameters = {"node", "passing", "tag", "filter", "node-meta"},
-           .records = {{"Explanation", &record::Describe<Explanation>}}}};
+           .records = {{"Explanation", &record::Describe<Explanation>}},
+           .uses = api::Uses::kService}};
 }
 
 }  // namespace konsul::catalog

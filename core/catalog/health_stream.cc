@@ -124,7 +124,8 @@ api::Endpoints HealthStreamEndpoints() {
            .needs = api::kServiceRead,
            .handler = &Open,
            .reads = api::Reads::kConsistency,
-           .parameters = {"service", "node", "state", "index"}}};
+           .parameters = {"service", "node", "state", "index"},
+           .uses = api::Uses::kNamedServices}};
 }
 
 }  // namespace konsul::catalog

@@ -49,7 +49,8 @@ api::Endpoints StreamEndpoints() {
            .needs = api::kServiceRead,
            .handler = &Open,
            .reads = api::Reads::kConsistency,
-           .parameters = {"service", "passing", "tag", "node-meta", "index"}}};
+           .parameters = {"service", "passing", "tag", "node-meta", "index"},
+           .uses = api::Uses::kNamedServicesOrAll}};
 }
 
 }  // namespace konsul::catalog

@@ -4,6 +4,8 @@
 #ifndef KONSUL_CORE_EDGE_FEATURE_H_
 #define KONSUL_CORE_EDGE_FEATURE_H_
 
+#include <memory>
+
 #include "core/api/endpoint.h"
 #include "core/edge/store/feature.h"
 
@@ -18,11 +20,19 @@ absl::Status Evaluate(const state::ReadTxn& tables, absl::Span<Rollout> rollouts
 api::Endpoints MakeEndpoints();
 api::Endpoints SyncEndpoints();
 // Marks silent nodes offline, mirrors nodes and devices in the catalog, and advances rollouts.
-void RunSupervisor(const api::TaskContext& context);
+std::unique_ptr<api::Job> MakeMirror(api::Node& node);
+std::unique_ptr<api::Job> MakeSweeper(api::Node& root);
 
 struct Feature : api::Feature {
   static constexpr std::array kEndpoints = {&MakeEndpoints, &SyncEndpoints};
-  static constexpr std::array kTasks = {api::Task{"edge", &RunSupervisor, true}};
+  static constexpr std::array kLeaderTasks = {
+      api::LeaderTask{.name = "edge",
+                      .make = &MakeMirror,
+                      .used_by = {{{Site::kTable}}},
+                      .scoped = true,
+                      .wind_down = &MakeMirror},
+      api::LeaderTask{.name = "edge-sweep", .make = &MakeSweeper, .level = Site::kLevel}};
+  static constexpr absl::string_view kOptional = "edge";
   static constexpr api::Tenancy kTenancy = api::Tenancy::kScoped;
 };
 

@@ -1,11 +1,14 @@
-// The leader task of one namespace. It has no timer while there are no edge nodes.
+// The leader's tasks for edge nodes.
 #include <map>
+#include <memory>
+#include <optional>
 #include <set>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_split.h"
 #include "core/api/execute.h"
+#include "core/api/optional.h"
 #include "core/base/status.h"
 #include "core/catalog/reader.h"
 #include "core/edge/feature.h"
@@ -33,80 +36,49 @@ catalog::Check MakeCheck(const std::string& node, std::string id, const char* na
           .type = "edge"};
 }
 
-class Supervisor {
+bool IsMirror(const state::ReadTxn& tables, absl::string_view node) {
+  return tables.Get(state::Table::kChecks, state::CheckKey(node, kUplinkCheck)).has_value();
+}
+
+// Of one namespace.
+class Mirror final : public api::Job {
  public:
-  explicit Supervisor(const api::TaskContext& context)
-      : node_(context.node), changed_(node_.env.scheduler) {
-    Follow(context.watches, Site::kTable, [this](const std::string& key) { sites_.insert(key); });
-    Follow(context.watches, Device::kTable,
-           [this](const std::string& key) { devices_.insert(key); });
-    Follow(context.watches, kStateTable, [this](const std::string& key) {
+  // `disabled`: no node can report, so all are offline, and rollouts stay as they are.
+  Mirror(api::Node& node, bool disabled) : node_(node), disabled_(disabled) {
+    Follow(Site::kTable, [this](const std::string& key) { sites_.insert(key); });
+    Follow(Device::kTable, [this](const std::string& key) { devices_.insert(key); });
+    Follow(kStateTable, [this](const std::string& key) {
       if (key.starts_with(kSiteRow)) sites_.insert(key.substr(1));
       if (key.starts_with(kDeviceRow)) devices_.insert(key.substr(1));
     });
-    Follow(context.watches, Rollout::kTable, [this](const auto&) { rollouts_changed_ = true; });
-    if (node_.scope != 0) return;
-    Follow(context.watches, state::Table::kNodes,
-           [this](const std::string& key) { mirrored_ |= key.ends_with(kCatalogSuffix); });
+    Follow(Rollout::kTable, [this](const auto&) { rollouts_changed_ = true; });
   }
 
-  void Run() {
-    while (!node_.env.scheduler.cancelled()) {
-      if (node_.scope == 0 && std::exchange(replaced_, false))
-        mirrored_ |= !ListMirrors().value_or(Mirrors(1)).empty();
-      if (!IsNeeded()) {
-        leadership_ = 0;
-        if (node_.scope != 0 || !replaced_) changed_.Wait().IgnoreError();
-        continue;
-      }
-      const Instant begin = node_.env.clock.Now();
-      const absl::Status status = Step();
-      if (!status.ok()) {
-        leadership_ = 0;
-        sites_.clear();
-        devices_.clear();
-      }
-      const Duration took = node_.env.clock.Now() - begin;
-      node_.env.Sleep(std::clamp<Duration>(2 * took, 250ms, 5s)).IgnoreError();
-    }
+  absl::Status Round() override {
+    const Instant begin = node_.env.clock.Now();
+    absl::Status status = Step();
+    if (!status.ok()) full_pass_at_ = Instant::Past();
+    took_ = node_.env.clock.Now() - begin;
+    return status;
+  }
+  std::optional<Duration> pause() const override {
+    return std::clamp<Duration>(2 * took_, 250ms, 5s);
   }
 
  private:
-  using Mirrors = std::vector<std::string>;
   struct Heard {
     uint64_t serial = 0;
     Instant until;
   };
 
-  void Follow(state::WatchIndex& watches, state::Table table,
-              const std::function<void(const std::string&)>& note) {
-    following_.push_back(watches.Follow(
-        table,
-        [this, note](const std::vector<std::string>& keys) {
-          std::ranges::for_each(keys, note);
-          if (mirrored_ || !sites_.empty()) changed_.WakeAll();
-        },
-        [this] {
-          leadership_ = 0;
-          replaced_ = true;
-          changed_.WakeAll();
-        }));
-  }
-
-  bool IsNeeded() const {
-    bool any = mirrored_ || !sites_.empty();
-    node_.store.Read()->Scan(Site::kTable, "", [&](auto, auto) { return !(any = true); });
-    return any;
-  }
-
-  absl::Status CheckLeader() const {
-    return node_.cluster.Stats().role == raft::Role::kLeader ? absl::OkStatus()
-                                                             : absl::AbortedError("not the leader");
+  void Follow(state::Table table, const std::function<void(const std::string&)>& note) {
+    following_.push_back(node_.blocking.watches().Follow(
+        table, [note](const std::vector<std::string>& keys) { std::ranges::for_each(keys, note); },
+        [this] { full_pass_at_ = Instant::Past(); }));
   }
 
   // A refusal, as by a quota, must not hold up the other nodes. The next full pass tries again.
   absl::Status Execute(api::Node& node, auto command) {
-    KONSUL_RETURN_IF_ERROR(CheckLeader());
     if constexpr (requires { command.asked; })
       command.asked = Duration(node.env.clock.WallNow().ns);
     absl::Status status = api::ExecuteAsServer(node, command).status();
@@ -122,18 +94,10 @@ class Supervisor {
   }
 
   absl::Status Step() {
-    KONSUL_RETURN_IF_ERROR(CheckLeader());
     const Instant now = node_.env.clock.Now();
-    const uint64_t leadership = node_.cluster.Stats().leaderships;
-    if (std::exchange(leadership_, leadership) != leadership) {
-      heard_.clear();
-      full_pass_at_ = sweep_at_ = now;
-      KONSUL_RETURN_IF_ERROR(
-          node_.consensus.ReadBarrier(server::Consistency::kDefault, node_.ReadDeadline())
-              .status());
-    }
+    // After an error or a restore, reports may have been missed.
+    if (full_pass_at_ == Instant::Past()) heard_.clear();
     if (now >= full_pass_at_) KONSUL_RETURN_IF_ERROR(NoteAll());
-    if (now >= sweep_at_ && node_.scope == 0) KONSUL_RETURN_IF_ERROR(Sweep());
     for (const auto& [name, heard] : heard_) {
       if (heard.until <= now) sites_.insert(name);
     }
@@ -144,7 +108,7 @@ class Supervisor {
     for (const std::string& name : std::exchange(devices_, {}))
       KONSUL_RETURN_IF_ERROR(UpdateDevice(name, batch));
     KONSUL_RETURN_IF_ERROR(Flush(batch));
-    return UpdateRollouts();
+    return disabled_ ? absl::OkStatus() : UpdateRollouts();
   }
 
   absl::Status NoteAll() {
@@ -167,48 +131,12 @@ class Supervisor {
     return tables.status();
   }
 
-  // The catalog nodes that stand for edge nodes of any namespace.
-  absl::StatusOr<Mirrors> ListMirrors() const {
-    Mirrors names;
-    const api::FrozenTables tables(node_.long_reads, node_.store);
-    tables.Scan(state::Table::kNodes, "", [&](absl::string_view key, auto) {
-      if (absl::EndsWith(key, kCatalogSuffix) && IsMirror(tables, key)) names.emplace_back(key);
-      return true;
-    });
-    KONSUL_RETURN_IF_ERROR(tables.status());
-    return names;
-  }
-
-  static bool IsMirror(const state::ReadTxn& tables, absl::string_view node) {
-    return tables.Get(state::Table::kChecks, state::CheckKey(node, kUplinkCheck)).has_value();
-  }
-
   // Whether an agent or a client has registered a node with this name. One without an address is
   // ours: Flush creates it if a restore has just removed the node.
   bool IsForeign(const std::string& name) const {
     const auto tables = node_.root.store.Read();
     const auto node = catalog::FindNode(*tables, name).value_or(std::nullopt);
     return node && !node->address.empty() && !IsMirror(*tables, name);
-  }
-
-  // For deleted namespaces, and deletions that an earlier leader did not finish.
-  absl::Status Sweep() {
-    sweep_at_ = node_.env.After(30s);
-    KONSUL_ASSIGN_OR_RETURN(const Mirrors names, ListMirrors());
-    for (const std::string& name : names) {
-      KONSUL_RETURN_IF_ERROR(node_.long_reads.Work(4096));
-      const std::vector<std::string> parts = absl::StrSplit(name, '.');
-      auto tables = node_.store.Read();
-      KONSUL_ASSIGN_OR_RETURN(const auto space, tenant::Find(*tables, parts[1]));
-      if (parts[0].empty() ||
-          (parts.size() == 2
-               ? tables->Get(Site::kTable, parts[0]).has_value()
-               : space && state::ScopedTables(*tables, space->id).Get(Site::kTable, parts[0])))
-        continue;
-      tables.reset();
-      KONSUL_RETURN_IF_ERROR(Execute(node_, catalog::Deregister{name}));
-    }
-    return absl::OkStatus();
   }
 
   absl::Status UpdateSite(const std::string& name) {
@@ -219,9 +147,9 @@ class Supervisor {
                             StatusOf(*node_.store.Read(), site.value_or(Site())));
     if (!status.online) {
       heard_.erase(name);
-    } else if (!heard_.contains(name) || heard_[name].serial != status.serial) {
+    } else if (!disabled_ && (!heard_.contains(name) || heard_[name].serial != status.serial)) {
       heard_[name] = {status.serial, node_.env.After(kMissedHeartbeats * site->Heartbeat())};
-    } else if (heard_[name].until <= node_.env.clock.Now()) {
+    } else if (disabled_ || heard_[name].until <= node_.env.clock.Now()) {
       status.online = false;
       return Execute(node_, Contact{name, status});
     }
@@ -299,17 +227,81 @@ class Supervisor {
   }
 
   api::Node& node_;
-  fiber::WaitList changed_;
+  const bool disabled_;
   std::set<std::string> sites_, devices_;  // that have changed
   std::map<std::string, Heard> heard_;     // of the nodes that are online
-  uint64_t leadership_ = 0;                // in which these are complete
-  Instant full_pass_at_, sweep_at_;
-  bool mirrored_ = false;  // the catalog may have edge nodes
-  bool replaced_ = true, rollouts_changed_ = false;
+  Instant full_pass_at_ = Instant::Past();
+  Duration took_{};  // the last round
+  bool rollouts_changed_ = false;
   bool refused_ = false;  // a command, since the last full pass
   env::Backoff retries_{1s, kFullPassInterval};
   absl::Status refusal_;  // logged last
   std::vector<state::WatchIndex::Following> following_;
+};
+
+// Deregisters the catalog nodes of deleted namespaces, and of deletions that an earlier leader did
+// not finish.
+class Sweeper final : public api::Job {
+ public:
+  explicit Sweeper(api::Node& root)
+      : root_(root),
+        following_(root.blocking.watches().Follow(
+            state::Table::kNodes,
+            [this](const std::vector<std::string>& names) {
+              for (const std::string& name : names) mirrored_ |= name.ends_with(kCatalogSuffix);
+            },
+            [this] {
+              mirrored_ = true;
+              sweep_at_ = Instant::Past();
+            })) {}
+
+  absl::Status Round() override {
+    if (!mirrored_ || root_.env.clock.Now() < sweep_at_) return absl::OkStatus();
+    mirrored_ = false;
+    absl::Status status = Sweep();
+    mirrored_ |= !status.ok();
+    if (status.ok()) sweep_at_ = root_.env.After(30s);
+    return status;
+  }
+
+ private:
+  // The catalog nodes that stand for edge nodes of any namespace.
+  absl::StatusOr<std::vector<std::string>> ListMirrors() const {
+    std::vector<std::string> names;
+    const api::FrozenTables tables(root_.long_reads, root_.store);
+    tables.Scan(state::Table::kNodes, "", [&](absl::string_view key, auto) {
+      if (absl::EndsWith(key, kCatalogSuffix) && IsMirror(tables, key)) names.emplace_back(key);
+      return true;
+    });
+    KONSUL_RETURN_IF_ERROR(tables.status());
+    return names;
+  }
+
+  absl::Status Sweep() {
+    KONSUL_ASSIGN_OR_RETURN(const std::vector<std::string> names, ListMirrors());
+    mirrored_ |= !names.empty();
+    for (const std::string& name : names) {
+      KONSUL_RETURN_IF_ERROR(root_.long_reads.Work(4096));
+      const std::vector<std::string> parts = absl::StrSplit(name, '.');
+      auto tables = root_.store.Read();
+      KONSUL_ASSIGN_OR_RETURN(const auto space, tenant::Find(*tables, parts[1]));
+      if (parts[0].empty() ||
+          (parts.size() == 2
+               ? tables->Get(Site::kTable, parts[0]).has_value()
+               : space && state::ScopedTables(*tables, space->id).Get(Site::kTable, parts[0])))
+        continue;
+      tables.reset();
+      catalog::Deregister orphan{name};
+      orphan.asked = Duration(root_.env.clock.WallNow().ns);
+      KONSUL_RETURN_IF_ERROR(api::ExecuteAsServer(root_, orphan).status());
+    }
+    return absl::OkStatus();
+  }
+
+  api::Node& root_;
+  bool mirrored_ = true;  // the catalog may have edge nodes
+  Instant sweep_at_ = Instant::Past();
+  state::WatchIndex::Following following_;
 };
 
 }  // namespace
@@ -320,6 +312,10 @@ absl::StatusOr<SiteStatus> StatusOf(const state::ReadTxn& tables, const Site& si
   return status;
 }
 
-void RunSupervisor(const api::TaskContext& context) { Supervisor(context).Run(); }
+std::unique_ptr<api::Job> MakeMirror(api::Node& node) {
+  return std::make_unique<Mirror>(node, api::IsDisabled(node, Feature::kOptional));
+}
+
+std::unique_ptr<api::Job> MakeSweeper(api::Node& root) { return std::make_unique<Sweeper>(root); }
 
 }  // namespace konsul::edge

@@ -11,6 +11,7 @@ api::Endpoints MakeEndpoints();
 
 struct Feature : api::Feature {
   static constexpr std::array kEndpoints = {&LeaseEndpoints, &MakeEndpoints};
+  static constexpr absl::string_view kOptional = "eureka";
   static constexpr api::Tenancy kTenancy = api::Tenancy::kScoped;
 };
 

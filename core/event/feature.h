@@ -10,13 +10,19 @@ namespace konsul::event {
 
 api::Endpoints MakeEndpoints();
 api::Endpoints LiveEndpoints();
-void RunExpirer(const api::TaskContext& context);
+void AddRuntimes(api::Runtimes& runtimes);
+std::unique_ptr<api::Job> MakeExpirer(api::Node& node);
 
 struct Feature : api::Feature {
   using Commands = std::tuple<Event, Expire>;
   using Records = std::tuple<Event>;
   static constexpr std::array kEndpoints = {&MakeEndpoints, &LiveEndpoints};
-  static constexpr std::array kTasks = {api::Task{"event-expirer", &RunExpirer, /*scoped=*/true}};
+  static constexpr std::array kLeaderTasks = {api::LeaderTask{.name = "event-expirer",
+                                                              .make = &MakeExpirer,
+                                                              .used_by = {{{Event::kTable}}},
+                                                              .level = Expire::kLevel,
+                                                              .scoped = true}};
+  static constexpr api::RuntimeDeclaration kRuntime = {api::kOnServers, &AddRuntimes};
   static constexpr api::Tenancy kTenancy = api::Tenancy::kScoped;
 };
 

@@ -10,12 +10,18 @@
 
 namespace konsul::idempotency {
 
-void RotateReceipts(const api::TaskContext& context);
+void AddRuntimes(api::Runtimes& runtimes);
+absl::Status RotateReceipts(api::Node& node);
 
 struct Feature : api::Feature {
   using Commands = std::tuple<Once, Rotate>;
   using Records = std::tuple<Receipt>;
-  static constexpr std::array kTasks = {api::Task{"receipts", &RotateReceipts}};
+  static constexpr std::array kLeaderTasks = {
+      api::LeaderTask{.name = "receipts",
+                      .make = &api::Repeating<&RotateReceipts>,
+                      .interval = 5s,
+                      .used_by = {{{Receipt::kTable}}}}};
+  static constexpr api::RuntimeDeclaration kRuntime = {api::kOnServers, &AddRuntimes};
 };
 
 }  // namespace konsul::idempotency

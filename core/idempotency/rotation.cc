@@ -1,38 +1,48 @@
-// The leader task that starts the next generation of receipts. Every server times the current one,
-// so elections do not delay it. It does nothing while there are no receipts.
+// The leader task that starts the next generation of receipts.
 #include <cstdint>
-#include <utility>
+#include <string>
+#include <vector>
 
 #include "core/api/execute.h"
 #include "core/api/node.h"
-#include "core/fiber/mutex.h"
+#include "core/api/runtimes.h"
 #include "core/idempotency/feature.h"
-#include "core/raft/types.h"
 #include "core/state/meta.h"
 #include "core/state/watch_index.h"
 
 namespace konsul::idempotency {
+namespace {
 
-void RotateReceipts(const api::TaskContext& context) {
-  api::Node& node = context.node;
-  fiber::Condition changed(node.env.scheduler);
-  const auto following = context.watches.Follow(
-      Receipt::kTable, [&](auto) { changed.NotifyAll(); }, [&] { changed.NotifyAll(); });
-  const auto has_receipts = [&] {
-    bool any = false;
-    node.store.Read()->Scan(Receipt::kTable, "", [&](auto, auto) { return !(any = true); });
-    return any;
-  };
-  uint64_t timed = 0;
-  Instant due = node.env.After(kGenerationTime);
-  while (changed.Await(has_receipts).ok()) {
-    const uint64_t current = state::ReadMetaU64(*node.store.Read(), kMetaGeneration).value_or(0);
-    if (std::exchange(timed, current) != current) due = node.env.After(kGenerationTime);
-    const bool rotates =
-        node.env.clock.Now() >= due && node.cluster.Stats().role == raft::Role::kLeader;
-    if (rotates && api::ExecuteAsServer(node, Rotate{current}).ok()) continue;
-    if (!node.env.Sleep(5s).ok()) return;
+// Every server times the current generation, so elections do not delay the next one.
+struct Generation final : api::Runtime {
+  explicit Generation(api::Node& node_in)
+      : node(node_in),
+        following(node.blocking.watches().Follow(
+            Receipt::kTable, [this](const auto&) { Update(); }, [this] { Update(); })) {}
+
+  void Update() {
+    const uint64_t stored = state::ReadMetaU64(*node.store.Read(), kMetaGeneration).value_or(0);
+    if (stored != number) ends = node.env.After(kGenerationTime);
+    number = stored;
   }
+
+  api::Node& node;
+  uint64_t number = 0;
+  Instant ends = node.env.After(kGenerationTime);
+  state::WatchIndex::Following following;
+};
+
+}  // namespace
+
+void AddRuntimes(api::Runtimes& runtimes) { runtimes.Add<Generation>().Update(); }
+
+absl::Status RotateReceipts(api::Node& node) {
+  auto& generation = node.Get<Generation>();
+  generation.Update();
+  if (node.env.clock.Now() < generation.ends) return absl::OkStatus();
+  absl::Status status = api::ExecuteAsServer(node, Rotate{generation.number}).status();
+  generation.Update();
+  return status;
 }
 
 }  // namespace konsul::idempotency

@@ -15,19 +15,14 @@ struct Origin {
   std::string author = {};  // state::Effects::author: the accessor ID, a space, the peer's host
 };
 
-// Edge nodes merge their writes by time (core/edge/store/merge.cc).
-inline constexpr state::Table kEdgeNodes{66};
-inline constexpr absl::string_view kMetaEdgeNodes = "edge.nodes";
-inline bool MayHaveEdgeNodes(const api::Node& node) {
-  if (node.scope == 0) return node.store.CountRows(kEdgeNodes) > 0;
-  return node.store.Read()->Get(state::Table::kMeta, kMetaEdgeNodes).has_value();
-}
+// Whether the namespace may have rows in a table with TableInfo::needs_write_times.
+bool NeedsWriteTimes(const api::Node& node);
 
-// Empty while there is no history rule or edge node, so that the log has the same bytes as at lower
-// feature levels. Either implies that every server knows these fields.
+// Empty while there is no history rule or such a row, so that the log has the same bytes as at
+// lower feature levels. Either implies that every server knows these fields.
 inline Origin OriginOf(const api::Call& call, bool always = false) {
   if (!always && call.node.store.CountRows(state::Table::kKvHistoryRules) == 0 &&
-      !MayHaveEdgeNodes(call.node))
+      !NeedsWriteTimes(call.node))
     return {};
   const auto& identity = call.caller.identity;
   return {Duration(call.node.env.clock.WallNow().ns),

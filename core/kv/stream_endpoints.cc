@@ -140,7 +140,8 @@ api::Endpoints StreamEndpoints() {
            .needs = api::kKeyRead,
            .handler = &Open,
            .reads = api::Reads::kConsistency,
-           .parameters = {"prefix", "coalesce", "table", "index"}}};
+           .parameters = {"prefix", "coalesce", "table", "index"},
+           .uses = api::Uses::kPrefixes}};
 }
 
 }  // namespace konsul::kv

@@ -203,25 +203,29 @@ api::Rows HealthRows(std::string prefix, Wanted wanted) {
 }
 
 api::Endpoints ImportedEndpoints() {
-  const auto read = [](absl::string_view path, const char* name, api::Handler handler) {
+  const auto read = [](absl::string_view path, const char* name, api::Handler handler,
+                       api::Uses uses = api::Uses::kService) {
     return api::Endpoint{.method = "GET",
                          .path = path,
                          .name = name,
                          .needs = api::kAnyToken,
                          .handler = handler,
                          .reads = api::Reads::kBlocking,
-                         .tenancy = api::Tenancy::kNamed};
+                         .tenancy = api::Tenancy::kNamed,
+                         .uses = uses};
   };
   using catalog::Instance;
   using catalog::ServiceNode;
   return {
       read("/v1/health/service/{service}", "healthService", &Instances<Instance, kInstances>),
       read("/v1/health/connect/{service}", "healthConnect", &Instances<Instance, kProxies>),
-      read("/v1/health/kind/{kind}", "healthKind", &Instances<Instance, kGateways>),
+      read("/v1/health/kind/{kind}", "healthKind", &Instances<Instance, kGateways>,
+           api::Uses::kNothing),
       read("/v1/catalog/service/{service}", "catalogService", &Instances<ServiceNode, kInstances>),
       read("/v1/catalog/connect/{service}", "catalogConnect", &Instances<ServiceNode, kProxies>),
-      read("/v1/catalog/services", "catalogServices", &Services),
-      read("/v1/catalog/node-services/{node}", "catalogNodeServices", &NodeServices)};
+      read("/v1/catalog/services", "catalogServices", &Services, api::Uses::kNothing),
+      read("/v1/catalog/node-services/{node}", "catalogNodeServices", &NodeServices,
+           api::Uses::kNothing)};
 }
 
 }  // namespace konsul::peering

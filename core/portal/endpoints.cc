@@ -147,7 +147,7 @@ api::Endpoints MakeEndpoints() {
            .parameters = {"q", "owner", "filter", "scorecard", "limit", "cursor"},
            .records = {schema}},
           {.method = "GET",
-           .path = "/v1/portal/service/{name}",  // metering takes {service} for a lookup
+           .path = "/v1/portal/service/{name}",
            .name = "portalService",
            .about = "Read a service's owner, links, page and score.",
            .needs = api::kServiceRead.OnPath(),

@@ -1,5 +1,5 @@
-// The descriptor of /v1/portal, and of the expiry of preview namespaces (core/api/feature.h). It
-// has no tables: catalog entries and scorecards are config entries.
+// The descriptor of /v1/portal (core/api/feature.h). It has no tables: catalog entries and
+// scorecards are config entries.
 #ifndef KONSUL_CORE_PORTAL_FEATURE_H_
 #define KONSUL_CORE_PORTAL_FEATURE_H_
 
@@ -8,11 +8,10 @@
 namespace konsul::portal {
 
 api::Endpoints MakeEndpoints();
-void ExpireNamespaces(const api::TaskContext& context);
 
 struct Feature : api::Feature {
   static constexpr std::array kEndpoints = {&MakeEndpoints};
-  static constexpr std::array kTasks = {api::Task{"namespace-expiry", &ExpireNamespaces}};
+  static constexpr absl::string_view kOptional = "portal";
   static constexpr api::Tenancy kTenancy = api::Tenancy::kScoped;
 };
 

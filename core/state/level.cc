@@ -7,7 +7,7 @@
 
 namespace konsul::state {
 
-constinit const uint64_t kLevelMax = kLevelZones;
+constinit const uint64_t kLevelMax = kLevelShares;
 
 uint64_t LevelOf(const ReadTxn& txn) { return ReadMetaU64(txn, kMetaLevel).value_or(0); }
 

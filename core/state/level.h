@@ -37,6 +37,8 @@ inline constexpr uint64_t kLevelSchemas = 8;
 // Redundancy zones, demotion at shutdown, metadata of mesh gateways, more schema dialects, the
 // spelling of accessor IDs, and the time of namespaced writes in the replication journal.
 inline constexpr uint64_t kLevelZones = 9;
+// The byte quota counts all that a namespace stores, and virtual addresses have shares.
+inline constexpr uint64_t kLevelShares = 10;
 // All files depend on this header, so later features declare their level in their own.
 
 // The highest that this version supports.

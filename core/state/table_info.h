@@ -38,6 +38,7 @@ struct TableInfo {
   bool scoped = false;  // each namespace has its own rows (scope.h)
   uint64_t level = 0;   // the feature level from which it has rows
   Stream stream = Stream::kUndeclared;
+  bool needs_write_times = false;  // while it has rows, KV writes carry their time (kv::Origin)
 
   constexpr bool replicated() const { return stream != Stream::kLocal; }
   // Whether it declares everything that it must.
@@ -446,7 +447,8 @@ inline constexpr TableInfo kTables[] = {
      .changed = "edge.nodes",
      .scoped = true,
      .level = kLevelZones,
-     .stream = Stream::kDr},
+     .stream = Stream::kDr,
+     .needs_write_times = true},
     {.table = Table{67},
      .type = "DeviceType",
      .noun = "device type",

@@ -7,8 +7,11 @@
 namespace konsul::telemetry {
 
 void AddRuntimes(api::Runtimes& runtimes);
+std::unique_ptr<api::Job> MakeServiceCounter(api::Node& node);
 
 struct Feature : api::Feature {
+  static constexpr std::array kLeaderTasks = {
+      api::LeaderTask{"service-metrics", &MakeServiceCounter, 5s}};
   static constexpr api::RuntimeDeclaration kRuntime = {api::kOnServers | api::kOnClientAgents,
                                                        &AddRuntimes};
 };

@@ -1,4 +1,4 @@
-// Metrics of each service's instances. A runtime of servers; the leader counts in the background.
+// Metrics of each service's instances. A runtime of servers, which a leader task fills.
 #ifndef KONSUL_CORE_TELEMETRY_SERVICE_HEALTH_H_
 #define KONSUL_CORE_TELEMETRY_SERVICE_HEALTH_H_
 
@@ -9,23 +9,14 @@
 
 namespace konsul::telemetry {
 
-class ServiceHealth final : public api::Runtime {
- public:
-  static constexpr Duration kInterval = 5s;
+struct ServiceHealth final : api::Runtime {
+  ServiceHealth(api::Node&, uint64_t services_max_in) : services_max(services_max_in) {}
+  void AppendMetrics(std::vector<api::Reading>& out) override {
+    out.insert(out.end(), readings.begin(), readings.end());
+  }
 
-  ServiceHealth(api::Node& node, uint64_t services_max)
-      : node_(node), services_max_(services_max) {}
-
-  void Start(fiber::Group& fibers) override;
-  void AppendMetrics(std::vector<api::Reading>& out) override;
-
- private:
-  bool Leads() const;
-  absl::StatusOr<std::vector<api::Reading>> Count() const;
-
-  api::Node& node_;
-  const uint64_t services_max_;
-  std::vector<api::Reading> readings_;
+  const uint64_t services_max;
+  std::vector<api::Reading> readings;  // empty unless this server leads
 };
 
 }  // namespace konsul::telemetry

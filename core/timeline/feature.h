@@ -12,7 +12,7 @@ namespace konsul::timeline {
 
 api::Endpoints MakeEndpoints();
 // Proposes a Milestone after this server's election, and after a restore while it leads.
-void NoteMilestones(const api::TaskContext& context);
+std::unique_ptr<api::Job> MakeMilestoneJob(api::Node& node);
 
 inline constexpr state::Trigger kServiceReviser = {
     .table = state::Table::kServices, .run = &ReviseService, .before = true, .scoped = true};
@@ -24,7 +24,8 @@ struct Feature : api::Feature {
   using Records = std::tuple<Revision>;
   static constexpr std::array kEndpoints = {&MakeEndpoints};
   static constexpr std::array kTriggers = {&kServiceReviser, &kEntryReviser};
-  static constexpr std::array kTasks = {api::Task{"milestones", &NoteMilestones}};
+  static constexpr std::array kLeaderTasks = {api::LeaderTask{"milestones", &MakeMilestoneJob}};
+  static constexpr absl::string_view kOptional = "timeline";
   static constexpr api::Tenancy kTenancy = api::Tenancy::kScoped;
 };
 

@@ -1,3 +1,5 @@
+#include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -6,29 +8,39 @@
 #include "core/timeline/feature.h"
 
 namespace konsul::timeline {
+namespace {
 
-void NoteMilestones(const api::TaskContext& context) {
-  using state::Table;
-  api::Node& node = context.node;
-  const auto last_restore = [&] {
-    return std::string(node.store.Read()->Get(Table::kMeta, state::kMetaRestored).value_or(""));
-  };
-  std::string restore = last_restore();
-  for (uint64_t leaderships = 0; node.env.Sleep(1s).ok();) {
-    const server::ServerStats stats = node.cluster.Stats();
-    const bool elected = std::exchange(leaderships, stats.leaderships) != stats.leaderships;
-    const std::string earlier = std::exchange(restore, last_restore());
+class MilestoneJob final : public api::Job {
+ public:
+  explicit MilestoneJob(api::Node& node) : node_(node) {}
+
+  absl::Status Round() override {
+    using state::Table;
+    const std::optional<std::string> earlier = std::move(restore_);
+    restore_ =
+        std::string(node_.store.Read()->Get(Table::kMeta, state::kMetaRestored).value_or(""));
+    const server::ServerStats stats = node_.cluster.Stats();
+    const bool elected = !earlier.has_value();
+    // The first election is no change.
+    const bool changed = elected ? stats.term != Term(1) : earlier != restore_;
     // The servers' own service is always there.
-    const bool has_services = node.store.CountRows(Table::kServiceChanges) > 1 ||
-                              node.store.CountRows(Table::kNodeScopes) > 0;
-    if (stats.role != raft::Role::kLeader || stats.level < Milestone::kLevel || !has_services)
-      continue;
-    // The first election is no change. A new leader may be replaying an old restore.
-    if (elected ? stats.term == Term(1) : earlier == restore) continue;
-    const Milestone milestone{elected ? stats.name : "", Duration(node.env.clock.WallNow().ns)};
+    const bool has_services = node_.store.CountRows(Table::kServiceChanges) > 1 ||
+                              node_.store.CountRows(Table::kNodeScopes) > 0;
+    if (!changed || !has_services || stats.level < Milestone::kLevel) return absl::OkStatus();
+    const Milestone milestone{elected ? stats.name : "", Duration(node_.env.clock.WallNow().ns)};
     // Not retried: a second entry would report a change that did not happen.
-    api::ExecuteAsServer(node, milestone).IgnoreError();
+    return api::ExecuteAsServer(node_, milestone).status();
   }
+
+ private:
+  api::Node& node_;
+  std::optional<std::string> restore_;  // the last one, as of the last round
+};
+
+}  // namespace
+
+std::unique_ptr<api::Job> MakeMilestoneJob(api::Node& node) {
+  return std::make_unique<MilestoneJob>(node);
 }
 
 }  // namespace konsul::timeline

@@ -74,8 +74,13 @@ checkers::ResourceLimits LimitsOf(const chaos::Experiment& experiment, const Tun
         "metering",      "mesh-ca"}) {
     limits.fibers[one] = 1;
   }
-  for (const char* each : {"peer", "rpc-in", "rpc-in-writer", "rpc-out-ping", "rpc-out-writer"}) {
+  for (const char* each :
+       {"rpc-out", "rpc-in", "rpc-in-writer", "rpc-out-ping", "rpc-out-writer"}) {
     limits.fibers[each] = peers;
+  }
+  for (const char* one :
+       {"supervisor", "certificate-report", "anomaly-reports", "edge-sweep", "peer-addresses"}) {
+    limits.fibers[one] = 1;
   }
   limits.fibers["stop"] = limits.fibers["receipts"] = 1;
   limits.fibers["milestones"] = limits.fibers["alerts"] = limits.fibers["namespace-expiry"] = 1;

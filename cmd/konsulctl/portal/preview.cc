@@ -17,6 +17,7 @@
 #include "core/portal/model/profile.h"
 #include "core/record/json_view.h"
 #include "core/record/text.h"
+#include "core/tenancy/tenant/namespace.h"
 
 namespace konsul::ctl {
 namespace apply {
@@ -157,7 +158,7 @@ absl::StatusOr<Outcome> RunPreview(Api& api, client::Host& host, const flags::Pa
   const std::string expires = record::FormatRfc3339({api.env().clock.WallNow().ns + ttl.count()});
   json::object space = before.Object(), meta = before["Meta"].Object();
   meta[portal::kPreviewMeta] = from.name_space;
-  meta[portal::kExpiresMeta] = expires;
+  meta[tenant::kExpiresMeta] = expires;
   space["Meta"] = meta;
   space.insert({{"Name", name}, {"Description", "Preview of " + from.name_space}});
   for (const char* member : {"ACLs", "Quota"})

@@ -16,6 +16,7 @@
 
 namespace konsul::alert {
 
+inline constexpr char kFeatureName[] = "alerts";  // in disable_features
 inline constexpr uint64_t kCertificateDaysMax = 90;
 
 // Whether a name matches a pattern: empty for all, a name, or a prefix with "*". Ignores case.

@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "core/anomaly/task_loop.h"
+#include "core/anomaly/timing.h"
 #include "core/kv/history/reader.h"
 #include "core/mesh/config/entry.h"
 #include "core/record/text.h"

@@ -5,7 +5,7 @@
 #include "core/anomaly/remedy/actions.h"
 #include "core/anomaly/remedy/plan.h"
 #include "core/anomaly/remedy/verdict.h"
-#include "core/anomaly/task_loop.h"
+#include "core/anomaly/timing.h"
 #include "core/api/audit.h"
 #include "core/api/execute.h"
 #include "core/record/text.h"
@@ -126,7 +126,7 @@ class Driver {
     }
     KONSUL_RETURN_IF_ERROR(tables.status());
     const bool acts = begins ? run_.steps[last().step].Acts() : takes || last().status == kFailed;
-    return why.empty() && acts && !run_.policy.empty() ? WhyMassFailure(node_.root) : why;
+    return why.empty() && acts && !run_.policy.empty() ? WhyMassFailure(node_) : why;
   }
 
   absl::Status Act() {

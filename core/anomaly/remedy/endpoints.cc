@@ -11,7 +11,8 @@
 #include "core/anomaly/remedy/actions.h"
 #include "core/anomaly/remedy/feature.h"
 #include "core/anomaly/remedy/plan.h"
-#include "core/anomaly/task_loop.h"
+#include "core/anomaly/timing.h"
+#include "core/api/optional.h"
 #include "core/api/segments.h"
 #include "core/base/hash.h"
 #include "core/mesh/config/request.h"
@@ -79,6 +80,9 @@ absl::Status CheckToken(const Call& call, const Policy& policy) {
 }
 
 Answer PutPolicy(Call& call) {
+  // No alert would ever trigger it.
+  if (auto refusal = api::RefuseIfUnavailable(call.node, alert::kFeatureName))
+    return *std::move(refusal);
   KONSUL_ASSIGN_OR_RETURN(Policy policy, alert::ParseObject<Policy>(call));
   KONSUL_ASSIGN_OR_RETURN(const auto rule, alert::FindObject<alert::Rule>(call, policy.rule));
   const alert::Type type = alert::TypeNamed(rule ? rule->type : "");

@@ -1,14 +1,15 @@
 // Matches a namespace's policies with the firing alerts, on the leader.
 #include <algorithm>
-#include <optional>
+#include <memory>
 #include <set>
 
 #include "core/anomaly/remedy/actions.h"
 #include "core/anomaly/remedy/driver.h"
 #include "core/anomaly/remedy/feature.h"
 #include "core/anomaly/remedy/plan.h"
-#include "core/anomaly/task_loop.h"
+#include "core/anomaly/timing.h"
 #include "core/api/execute.h"
+#include "core/api/optional.h"
 #include "core/base/contain.h"
 
 namespace konsul::remedy {
@@ -19,17 +20,18 @@ bool Triggers(const alert::Alert& alert, const Policy& policy) {
          (policy.metric.empty() || alert.subject.starts_with(policy.metric + " of "));
 }
 
-// Lives for one term as leader.
-class Engine {
+class Engine final : public api::Job {
  public:
-  Engine(api::Node& node, Term term_in)
-      : term(term_in), node_(node), drivers_(node.env.scheduler) {}
+  explicit Engine(api::Node& node) : node_(node), drivers_(node.env.scheduler) {}
 
-  absl::Status Round() {
+  absl::Status Round() override {
     KONSUL_RETURN_IF_ERROR(Load());
     for (const Run& run : runs_.rows) {
       if (run.active()) StartDriver(run.id);
     }
+    // The stored alerts are outdated.
+    if (api::IsDisabled(node_, alert::kFeatureName) && !policies_.rows.empty())
+      return absl::FailedPreconditionError("no policy acts, because alerts are disabled");
     if (node_.env.clock.Now() < resume_) return absl::OkStatus();
     for (const Policy& policy : policies_.rows) {
       KONSUL_RETURN_IF_ERROR(node_.long_reads.Work(512 + 4 * alerts_.rows.size()));
@@ -50,8 +52,6 @@ class Engine {
     }
     return absl::OkStatus();
   }
-
-  const Term term;
 
  private:
   template <typename Row>
@@ -85,7 +85,7 @@ class Engine {
   }
 
   absl::Status Begin(const Policy& policy, const alert::Alert& alert, Run run) {
-    KONSUL_ASSIGN_OR_RETURN(const std::string why, WhyMassFailure(node_.root));
+    KONSUL_ASSIGN_OR_RETURN(const std::string why, WhyMassFailure(node_));
     if (!why.empty()) return absl::FailedPreconditionError("no policy acts, because " + why);
     const absl::StatusOr<api::Caller> caller =
         policy.dry_run && policy.token.empty() ? api::Caller() : CallerOf(node_, run);
@@ -126,18 +126,21 @@ class Engine {
 
 }  // namespace
 
-void RunPolicies(const api::TaskContext& context) {
-  api::Node& node = context.node;
-  std::optional<Engine> engine;
-  const auto is_used = [&] {
-    return anomaly::HasRows(node, Policy::kTable) || anomaly::HasRows(node, Run::kTable);
-  };
-  anomaly::RunTaskLoop(context, "remediation", {Policy::kTable, Run::kTable}, is_used,
-                       [&](Term term) {
-                         if (engine && engine->term != term) engine.reset();
-                         if (!engine && term != Term()) engine.emplace(node, term);
-                         return engine ? engine->Round() : absl::OkStatus();
-                       });
+std::unique_ptr<api::Job> MakeEngine(api::Node& node) { return std::make_unique<Engine>(node); }
+
+absl::Status StopRuns(api::Node& node) {
+  KONSUL_ASSIGN_OR_RETURN(const auto runs,
+                          state::ListRows<Run>(api::FrozenTables(node.long_reads, node.store)));
+  for (const Run& run : runs.rows) {
+    if (!run.active()) continue;
+    const Advance stop{run.id,
+                       run.modify_index,
+                       {0, kStopped, "remediation is disabled"},
+                       anomaly::WallTimeOf(node)};
+    KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, api::ExecuteAsServer(node, stop));
+    if (outcome.success) Announce(node, api::Caller(), run, stop.event);
+  }
+  return absl::OkStatus();
 }
 
 }  // namespace konsul::remedy

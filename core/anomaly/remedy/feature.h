@@ -4,16 +4,20 @@
 #define KONSUL_CORE_ANOMALY_REMEDY_FEATURE_H_
 
 #include <array>
+#include <memory>
 #include <string>
 
+#include "core/anomaly/store/runs.h"
 #include "core/api/feature.h"
 #include "core/env/programs.h"
 
 namespace konsul::remedy {
 
 api::Endpoints MakeEndpoints();
-// Starts and drives runs while this server leads.
-void RunPolicies(const api::TaskContext& context);
+// Starts and drives runs.
+std::unique_ptr<api::Job> MakeEngine(api::Node& node);
+// Ends the active runs, so that their instances do not stay in maintenance. Suspends.
+absl::Status StopRuns(api::Node& node);
 // On any agent: runs `command` for each restart of a local instance of `name`, which is
 // [NAMESPACE/]SERVICE. Suspends until the fiber is cancelled, and logs errors.
 void ServeRestarts(api::Node& node, env::Programs& programs, const std::string& name,
@@ -21,7 +25,13 @@ void ServeRestarts(api::Node& node, env::Programs& programs, const std::string& 
 
 struct Feature : api::Feature {
   static constexpr std::array kEndpoints = {&MakeEndpoints};
-  static constexpr std::array kTasks = {api::Task{"remediation", &RunPolicies, /*scoped=*/true}};
+  static constexpr std::array kLeaderTasks = {
+      api::LeaderTask{.name = "remediation",
+                      .make = &MakeEngine,
+                      .used_by = {{{Policy::kTable}, {Run::kTable}}},
+                      .scoped = true,
+                      .wind_down = &api::Repeating<&StopRuns>}};
+  static constexpr absl::string_view kOptional = kFeatureName;
   static constexpr api::Tenancy kTenancy = api::Tenancy::kScoped;
 };
 

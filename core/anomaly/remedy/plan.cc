@@ -7,6 +7,7 @@
 #include "core/anomaly/remedy/actions.h"
 #include "core/anomaly/remedy/cause.h"
 #include "core/api/namespaces.h"
+#include "core/api/optional.h"
 #include "core/browse/summaries.h"
 #include "core/catalog/reader.h"
 #include "core/state/keys.h"
@@ -57,6 +58,36 @@ absl::Status ChooseInstances(const api::Node& node, const api::FrozenTables& tab
   return why.empty() ? absl::OkStatus() : FailedPreconditionError(why);
 }
 
+struct Failures {
+  int64_t all = 0, failing = 0;  // services
+  int64_t Excess() const { return failing - (all - failing); }
+};
+
+absl::StatusOr<Failures> CountFailures(api::Node& space) {
+  KONSUL_RETURN_IF_ERROR(space.long_reads.Work(1024));
+  std::set<std::string> anomalous;
+  if (!api::IsDisabled(space, anomaly::kFeatureName)) {
+    const api::FrozenTables tables(space.long_reads, space.store);
+    KONSUL_RETURN_IF_ERROR(
+        state::ScanRows<anomaly::Anomaly>(tables, anomaly::kAnomalyRow, [&](const auto& each) {
+          if (each.ends.empty()) anomalous.insert(each.service);
+          return true;
+        }));
+    KONSUL_RETURN_IF_ERROR(tables.status());
+  }
+  Failures count;
+  KONSUL_RETURN_IF_ERROR(space.Get<browse::Summaries>().ForEachService(
+      [&](const std::string& service, const auto& model) -> size_t {
+        if (service == "consul" || service.ends_with("-sidecar-proxy")) return 0;
+        ++count.all;
+        if (model.counts[static_cast<size_t>(browse::Status::kCritical)] > model.maintenance ||
+            anomalous.contains(service))
+          ++count.failing;
+        return 0;
+      }));
+  return count;
+}
+
 }  // namespace
 
 Run NewRun(const api::Node& node, const Policy& policy, const std::string& service) {
@@ -89,34 +120,23 @@ absl::Status Plan(const api::Node& node, const api::Caller& caller, const Policy
              : status;
 }
 
-absl::StatusOr<std::string> WhyMassFailure(api::Node& root) {
-  std::vector<std::string> names;
-  if (root.namespaces != nullptr) names = root.namespaces->Names();
-  names.push_back(root.name_space);
-  size_t all = 0, failing = 0;
-  for (const std::string& name : names) {
-    const std::shared_ptr<api::Node> held =
-        name == root.name_space ? nullptr : root.namespaces->Find(name);
-    if (held == nullptr && name != root.name_space) continue;
-    api::Node& space = held == nullptr ? root : *held;
-    std::set<std::string> anomalous;
-    const api::FrozenTables tables(space.long_reads, space.store);
-    KONSUL_RETURN_IF_ERROR(
-        state::ScanRows<anomaly::Anomaly>(tables, anomaly::kAnomalyRow, [&](const auto& each) {
-          if (each.ends.empty()) anomalous.insert(each.service);
-          return true;
-        }));
-    KONSUL_RETURN_IF_ERROR(tables.status());
-    KONSUL_RETURN_IF_ERROR(space.Get<browse::Summaries>().ForEachService(
-        [&](const std::string& service, const auto& model) {
-          if (service == "consul" || service.ends_with("-sidecar-proxy")) return;
-          ++all;
-          if (model.counts[static_cast<size_t>(browse::Status::kCritical)] > model.maintenance ||
-              anomalous.contains(service))
-            ++failing;
-        }));
+absl::StatusOr<std::string> WhyMassFailure(api::Node& own) {
+  api::Node& root = own.root;
+  KONSUL_ASSIGN_OR_RETURN(Failures total, CountFailures(root));
+  Failures worst;  // of another namespace
+  if (own.scope != 0 && total.Excess() > 0) worst = total;
+  for (const std::string& name :
+       root.namespaces == nullptr ? std::vector<std::string>() : root.namespaces->Names()) {
+    const std::shared_ptr<api::Node> space = root.namespaces->Find(name);
+    if (space == nullptr) continue;
+    KONSUL_ASSIGN_OR_RETURN(const Failures each, CountFailures(*space));
+    total.all += each.all;
+    total.failing += each.failing;
+    if (space->scope != own.scope && each.Excess() > worst.Excess()) worst = each;
   }
-  return failing >= 2 && 2 * failing > all ? "most services are failing" : "";
+  // One other team's outage is no sign of a common cause.
+  const Failures rest{total.all - worst.all, total.failing - worst.failing};
+  return rest.failing >= 2 && rest.Excess() > 0 ? "most services are failing" : "";
 }
 
 }  // namespace konsul::remedy

@@ -4,7 +4,7 @@
 #include <cmath>
 
 #include "core/anomaly/remedy/cause.h"
-#include "core/anomaly/task_loop.h"
+#include "core/anomaly/timing.h"
 
 namespace konsul::remedy {
 namespace {

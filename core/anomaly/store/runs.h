@@ -10,15 +10,15 @@
 #include "absl/functional/function_ref.h"
 #include "core/alert/store/write.h"
 #include "core/anomaly/store/policy.h"
+#include "core/catalog/holds.h"
 
 namespace konsul::remedy {
 
-inline constexpr size_t kActiveRunsMax = 16;  // in each namespace
+inline constexpr char kFeatureName[] = "remediation";  // in disable_features
+inline constexpr size_t kActiveRunsMax = 16;           // in each namespace
 inline constexpr char kMetaStopped[] = "remediation.stopped";
-// Agents leave these in the catalog: a check whose ID has this prefix, and the weights of a service
-// with this metadata, whose value is the earlier weights.
-inline constexpr char kHoldCheck[] = "_service_maintenance:_remediation:";
-inline constexpr char kHoldMeta[] = "konsul-remediation";
+using catalog::kHoldCheck;
+using catalog::kHoldMeta;
 
 // Without the effect of kHoldCheck.
 struct Health {

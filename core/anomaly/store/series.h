@@ -16,6 +16,8 @@
 
 namespace konsul::anomaly {
 
+inline constexpr char kFeatureName[] = "anomalies";  // in disable_features
+
 using record::Field;
 using record::Hidden;
 

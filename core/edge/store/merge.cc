@@ -16,8 +16,7 @@ namespace {
 using state::Effects;
 using state::Outcome;
 
-static_assert(state::InfoOf(Site::kTable).changed == kv::kMetaEdgeNodes &&
-              Site::kTable == kv::kEdgeNodes);
+static_assert(state::InfoOf(Site::kTable).needs_write_times);
 
 constexpr char kPrefixRow[] = "p", kStampRow[] = "s", kDeletionRow[] = "t", kCounterRow[] = "#";
 constexpr uint64_t kDeletionsKept = 10'000;
@@ -84,7 +83,8 @@ Duration TimeAfter(const Stamp& before, Duration time) {
 
 absl::Status StampKeyWrite(Effects& effects, absl::string_view key,
                            std::optional<absl::string_view> value) {
-  if (!effects.read().Get(state::Table::kMeta, kv::kMetaEdgeNodes)) return absl::OkStatus();
+  if (!effects.read().Get(state::Table::kMeta, state::InfoOf(Site::kTable).changed))
+    return absl::OkStatus();
   const std::string row = StampKey(key);
   KONSUL_ASSIGN_OR_RETURN(const Stamp before, ReadState<Stamp>(effects.read(), row));
   if (IsShared(effects.read(), key))

@@ -33,8 +33,8 @@ template <typename Federation = api::Feature, typename Browse = api::Feature>
 using Features =
     api::FeatureList<kv::Feature, txn::Feature, session::Feature, event::Feature, catalog::Feature,
                      query::Feature, acl::Feature, Federation, history::Feature, Browse,
-                     namespaces::Feature, segment::Feature, quota::Feature, xds::Feature,
-                     ca::Feature, mesh::Feature, intention::Feature, schema::Feature,
+                     namespaces::Feature, segment::Feature, quota::Feature, quota::MeteringFeature,
+                     xds::Feature, ca::Feature, mesh::Feature, intention::Feature, schema::Feature,
                      idempotency::Feature, timeline::Feature, alert::StoreFeature,
                      anomaly::StoreFeature, edge::StoreFeature, peering::Feature>;
 

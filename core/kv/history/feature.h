@@ -14,8 +14,8 @@ namespace konsul::history {
 
 api::Endpoints RuleEndpoints();
 api::Endpoints VersionEndpoints();
-// Proposes Upkeep while this server leads.
-void RunUpkeepTask(const api::TaskContext& context);
+// Proposes Upkeep.
+std::unique_ptr<api::Job> MakeUpkeepJob(api::Node& node);
 
 inline constexpr state::Trigger kRecorder = {
     .table = state::Table::kKv, .run = &RecordChange, .before = true, .scoped = true};
@@ -25,7 +25,12 @@ struct Feature : api::Feature {
   using Records = std::tuple<Rule, Version>;
   static constexpr std::array kEndpoints = {&RuleEndpoints, &VersionEndpoints};
   static constexpr std::array kTriggers = {&kRecorder};
-  static constexpr std::array kTasks = {api::Task{"kv-history", &RunUpkeepTask, /*scoped=*/true}};
+  static constexpr std::array kLeaderTasks = {
+      api::LeaderTask{.name = "kv-history",
+                      .make = &MakeUpkeepJob,
+                      .interval = 250ms,
+                      .used_by = {{{Rule::kTable}, {Version::kTable}}},
+                      .scoped = true}};
   static constexpr api::Tenancy kTenancy = api::Tenancy::kScoped;
 };
 

@@ -193,7 +193,8 @@ api::Endpoints UpstreamEndpoints() {
            .handler = &ListUpstreams,
            .reads = api::Reads::kBlocking,
            .parameters = {"source-ns"},
-           .tenancy = api::Tenancy::kScoped},
+           .tenancy = api::Tenancy::kScoped,
+           .uses = api::Uses::kService},
           {.method = "GET",
            .path = "/v1/mesh/virtual-address/{service}",
            .name = "meshVirtualAddress",
@@ -201,7 +202,8 @@ api::Endpoints UpstreamEndpoints() {
            .needs = api::kServiceRead,
            .handler = &ReadAddress,
            .reads = api::Reads::kConsistency,
-           .parameters = {"peer"}}};
+           .parameters = {"peer"},
+           .uses = api::Uses::kService}};
 }
 
 }  // namespace konsul::intention

@@ -45,12 +45,6 @@ absl::Status AtMost(absl::string_view field, JsonView text, size_t bytes) {
 
 }  // namespace
 
-std::optional<WallTime> ParseExpiry(const std::string& text) {
-  absl::Time time;
-  if (!absl::ParseTime(absl::RFC3339_full, text, &time, nullptr)) return std::nullopt;
-  return WallTime{absl::ToUnixNanos(time)};
-}
-
 const filter::Type& Profile::FilterType() {
   static const auto* const kType = new filter::Type(api::TypeOf(record::Describe<Profile>()));
   return *kType;

@@ -17,13 +17,8 @@ namespace konsul::portal {
 
 // Kinds of config entries. Neither affects traffic.
 inline constexpr absl::string_view kCatalogEntry = "catalog-entry", kScorecard = "scorecard";
-// The key of a namespace's Meta that holds the time of its deletion.
-inline constexpr char kExpiresMeta[] = "konsul.io/expires";
-// The key that marks a preview, and names its source.
+// The key of a namespace's Meta that marks a preview, and names its source.
 inline constexpr char kPreviewMeta[] = "konsul.io/preview-of";
-
-// An RFC 3339 time, as kExpiresMeta holds it.
-std::optional<WallTime> ParseExpiry(const std::string& text);
 
 struct Failure {
   std::string rule, fix;

@@ -17,7 +17,6 @@
 #include "core/api/namespaces.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
-#include "core/portal/model/profile.h"
 #include "core/record/json_reader.h"
 #include "core/state/rows.h"
 #include "core/state/scope.h"
@@ -84,11 +83,11 @@ absl::StatusOr<Namespace> ReadNamespace(const Call& call, const boost::json::val
         ReadLinks<acl::Policy>(*tables, *acls, "PolicyDefaults", space.acls.policies));
     KONSUL_RETURN_IF_ERROR(ReadLinks<acl::Role>(*tables, *acls, "RoleDefaults", space.acls.roles));
   }
-  if (const auto expires = space.meta.find(portal::kExpiresMeta); expires != space.meta.end()) {
+  if (const auto expires = space.meta.find(tenant::kExpiresMeta); expires != space.meta.end()) {
     KONSUL_RETURN_IF_ERROR(api::RequireLevel(call.node, state::kLevelZones));
-    if (space.name == api::kDefaultNamespace || !portal::ParseExpiry(expires->second)) {
+    if (space.name == api::kDefaultNamespace || !tenant::ParseExpiry(expires->second)) {
       return absl::InvalidArgumentError(absl::StrCat(
-          "Meta ", portal::kExpiresMeta,
+          "Meta ", tenant::kExpiresMeta,
           ": use a time such as 2030-01-02T03:04:05Z, and a namespace other than default"));
     }
   }

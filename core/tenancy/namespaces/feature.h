@@ -13,6 +13,7 @@
 namespace konsul::namespaces {
 
 api::Endpoints MakeEndpoints();
+absl::Status RemoveExpired(api::Node& node);
 
 inline constexpr state::Trigger kContents = {state::Table::kNamespaces, &DeleteContents, true};
 inline constexpr state::Trigger kNodes = {state::Table::kNodes, &ForwardNode, true};
@@ -23,6 +24,12 @@ struct Feature : api::Feature {
   using Records = std::tuple<tenant::Namespace>;
   static constexpr std::array kEndpoints = {&MakeEndpoints};
   static constexpr std::array kTriggers = {&kContents, &kNodes, &kNodeChecks};
+  static constexpr std::array kLeaderTasks = {
+      api::LeaderTask{.name = "namespace-expiry",
+                      .make = &api::Repeating<&RemoveExpired>,
+                      .interval = 10s,
+                      .used_by = {{{tenant::Namespace::kTable}}},
+                      .level = state::kLevelZones}};
 };
 
 }  // namespace konsul::namespaces

@@ -19,11 +19,17 @@ inline constexpr state::Trigger kTokens = {state::Table::kAclTokens, &OnToken};
 inline constexpr state::Trigger kBudgets = {state::Table::kNamespaces, &OnNamespace};
 
 struct Feature : api::Feature {
-  using Commands = std::tuple<SetTokenQuota, SetSettings, Flush>;
+  using Commands = std::tuple<SetTokenQuota, SetSettings, Flush, EndObservation>;
   using Records = std::tuple<TokenQuota, UsageRow, Settings>;
-  static constexpr std::array kEndpoints = {&QuotaEndpoints, &UsageEndpoints, &IdleEndpoints};
+  static constexpr std::array kEndpoints = {&QuotaEndpoints};
   static constexpr std::array kTriggers = {&kTokens, &kBudgets};
   static constexpr api::RuntimeDeclaration kRuntime = {api::kOnServers, &AddRuntimes};
+};
+
+// Quotas stay enforced without it.
+struct MeteringFeature : api::Feature {
+  static constexpr std::array kEndpoints = {&UsageEndpoints, &IdleEndpoints};
+  static constexpr absl::string_view kOptional = "metering";
 };
 
 }  // namespace konsul::quota

@@ -8,11 +8,13 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "core/anomaly/store/tally.h"
 #include "core/api/caller.h"
+#include "core/api/execute.h"
 #include "core/api/long_reads.h"
 #include "core/api/namespaces.h"
+#include "core/api/optional.h"
 #include "core/api/runtimes.h"
+#include "core/api/tally.h"
 #include "core/base/check.h"
 #include "core/base/hash.h"
 #include "core/base/status.h"
@@ -21,6 +23,7 @@
 #include "core/state/rows.h"
 #include "core/state/scope.h"
 #include "core/tenancy/quota/feature.h"
+#include "core/tenancy/quota/report.h"
 #include "core/tenancy/tenant/namespace.h"
 
 namespace konsul::quota {
@@ -93,6 +96,7 @@ api::Metering::Item ItemOf(uint64_t scope, Used kind, absl::string_view name) {
 
 Meter::Meter(api::Node& root, state::WatchIndex& watches)
     : node_(root),
+      disabled_(api::IsDisabled(root, MeteringFeature::kOptional)),
       admission_(
           root.env,
           [&root](Kind kind, absl::string_view name) { return Load(root.store, kind, name); }),
@@ -148,27 +152,32 @@ void Meter::Count(const api::Endpoint& endpoint, const api::Call& call, int stat
     Counts& counts = CountsOf(payer->scope, payer->name);
     ++(endpoint.method == "GET" ? counts.reads : counts.writes);
   }
-  if (status == 404 || endpoint.name == "timelineRead") return;
+  if (status != 404) NoteUses(endpoint.uses, call, use);
+}
 
+void Meter::NoteUses(api::Uses uses, const api::Call& call, absl::FunctionRef<void(Item)> use) {
+  using enum api::Uses;
   const http::Request& request = call.request;
-  const absl::string_view name = endpoint.name;
   const uint64_t scope = call.node.scope;
-  if (name == "kvGet" || name == "kvPut") {
-    if (!request.HasQuery("keys")) use(KeyItem(scope, call.rest, request.HasQuery("recurse")));
-  } else if (absl::EndsWith(endpoint.path, "{service}") || name == "eurekaApp") {
-    UseService(call.node,
-               name == "eurekaApp" ? call.rest.substr(0, call.rest.find('/')) : call.rest);
-  } else if (name == "stream" && request.Query("table").value_or("kv") == "kv") {
+  if (uses == kPrefixes && request.Query("table").value_or("kv") != "kv") uses = kNamedServices;
+  if (uses == kNamedServicesOrAll)
+    uses = request.HasQuery("service") ? kNamedServices : kAllServices;
+  if (uses == kKey && !request.HasQuery("keys")) {
+    use(KeyItem(scope, call.rest, request.HasQuery("recurse")));
+  } else if (uses == kService) {
+    UseService(call.node, call.rest);
+  } else if (uses == kFirstSegment) {
+    UseService(call.node, call.rest.substr(0, call.rest.find('/')));
+  } else if (uses == kAllServices) {
+    use(ItemOf(scope, Used::kServices, ""));
+  } else if (uses == kPrefixes) {
     if (!request.HasQuery("prefix")) use(KeyItem(scope, "", true));
     for (const absl::string_view each : request.QueryAll("prefix")) use(KeyItem(scope, each, true));
-  } else if (absl::StartsWith(name, "stream") && request.HasQuery("service")) {
+  } else if (uses == kNamedServices) {
     for (const absl::string_view each : request.QueryAll("service")) {
       UseService(call.node, each);
       use(ItemOf(scope, Used::kService, absl::AsciiStrToLower(each)));
     }
-  } else if (name == "streamServices" ||
-             (absl::StartsWith(name, "eureka") && endpoint.method == "GET")) {
-    use(ItemOf(scope, Used::kServices, ""));
   }
 }
 
@@ -189,7 +198,7 @@ void Meter::UseService(const api::Node& node, absl::string_view name) {
     if (services.size() < kServicesMax) known = services.emplace(name, 0).first;
   }
   if (known != services.end()) ++known->second;
-  if (auto* tally = anomaly::Tally::Of(node)) tally->CountLookup(std::string(name));
+  if (auto* tally = api::Tally::Of(node)) tally->CountLookup(std::string(name));
   Use(ItemOf(node.scope, Used::kService, name));
 }
 
@@ -210,9 +219,10 @@ absl::StatusOr<std::vector<UsageRow>> Meter::Sample() const {
   KONSUL_RETURN_IF_ERROR(tables.status());
   std::vector<UsageRow> changed;
   changed.reserve(levels.size());
-  for (auto& [subject, level] : levels) {
-    level.key = subject;
-    changed.push_back(std::move(level));
+  while (!levels.empty()) {
+    KONSUL_RETURN_IF_ERROR(tables.Work(api::LongReads::kRowBytes));
+    auto level = levels.extract(levels.begin());
+    changed.emplace_back(std::move(level.mapped())).key = level.key();
   }
   return changed;
 }
@@ -230,10 +240,13 @@ absl::Status Meter::Collect(bool samples) {
   // Entries stay while they are in use, so that requests do not allocate.
   for (auto each = counts_.begin(); each != counts_.end();) {
     auto& [scope, counts] = *each;
-    std::erase_if(counts.services, [](const auto& service) { return service.second == 0; });
-    for (auto& [service, reads] : counts.services) {
-      flush().counts.push_back(
-          {SubjectOf(scope, service), counts.name_space, std::exchange(reads, 0)});
+    // Requests only add entries meanwhile.
+    for (auto service = counts.services.begin(); service != counts.services.end();) {
+      KONSUL_RETURN_IF_ERROR(node_.long_reads.Work(0));
+      const uint64_t reads = std::exchange(service->second, 0);
+      if (reads != 0)
+        flush().counts.push_back({SubjectOf(scope, service->first), counts.name_space, reads});
+      service = reads == 0 ? counts.services.erase(service) : std::next(service);
     }
     const bool used = counts.reads + counts.writes != 0;
     if (used) {
@@ -259,7 +272,10 @@ absl::Status Meter::Collect(bool samples) {
   if (!samples || applied == sampled_) return absl::OkStatus();
   KONSUL_ASSIGN_OR_RETURN(std::vector<UsageRow> levels, Sample());
   sampled_ = applied;
-  for (UsageRow& level : levels) flush().levels.push_back(std::move(level));
+  for (UsageRow& level : levels) {
+    KONSUL_RETURN_IF_ERROR(node_.long_reads.Work(0));
+    flush().levels.push_back(std::move(level));
+  }
   return absl::OkStatus();
 }
 
@@ -308,14 +324,23 @@ absl::Status Meter::CheckBudgets() {
   return absl::OkStatus();
 }
 
+absl::Status Meter::Discard() {
+  counts_.clear();
+  // Otherwise, whatever is used through this server would be listed as idle.
+  KONSUL_ASSIGN_OR_RETURN(const uint64_t since, ObservedSince(*node_.store.Read()));
+  if (since == 0 || state::LevelOf(*node_.store.Read()) < EndObservation::kLevel)
+    return absl::OkStatus();
+  return api::ExecuteAsServer(node_, EndObservation()).status();
+}
+
 void Meter::Run() {
   for (Instant last = node_.env.clock.Now();;) {
     const Instant due = last + SettingsOf(*node_.store.Read()).value_or(Settings()).interval;
     if (absl::IsCancelled(changed_.Wait(due))) return;
     if (node_.env.clock.Now() < due) continue;
     admission_.Sweep();
-    const bool leads = node_.cluster.Stats().role == raft::Role::kLeader;
-    absl::Status status = Send(leads, Instant::Never());
+    const bool leads = !disabled_ && node_.cluster.Stats().role == raft::Role::kLeader;
+    absl::Status status = disabled_ ? Discard() : Send(leads, Instant::Never());
     if (!leads) budgets_.clear();
     if (leads && status.ok()) status = CheckBudgets();
     if (node_.env.scheduler.cancelled()) return;
@@ -329,7 +354,8 @@ void Meter::Run() {
 
 void Meter::Drain(Instant deadline) {
   // Worth delaying a shutdown only where usage is billed.
-  if (node_.store.CountRows(Settings::kTable) != 0) Send(false, deadline).IgnoreError();
+  if (!disabled_ && node_.store.CountRows(Settings::kTable) != 0)
+    Send(false, deadline).IgnoreError();
 }
 
 void Meter::AppendMetrics(std::vector<api::Reading>& readings) {

@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
@@ -65,6 +66,7 @@ class Meter final : public api::Metering, public api::Runtime {
   };
 
   Counts& CountsOf(uint64_t scope, absl::string_view name);
+  void NoteUses(api::Uses uses, const api::Call& call, absl::FunctionRef<void(Item)> use);
   // Everything below may suspend.
   // Flushes and checks the budgets until the fiber is cancelled.
   void Run();
@@ -73,8 +75,11 @@ class Meter final : public api::Metering, public api::Runtime {
   // The levels that differ from the stored ones.
   absl::StatusOr<std::vector<UsageRow>> Sample() const;
   absl::Status CheckBudgets();
+  // In place of a flush while metering is disabled.
+  absl::Status Discard();
 
   api::Node& node_;
+  const bool disabled_;  // lookups are still counted, for api::Tally
   api::Admission admission_;
   fiber::WaitList changed_;  // the settings have
   std::map<uint64_t, Counts> counts_;

@@ -263,6 +263,11 @@ state::OutcomeOr Apply(Effects& effects, const Flush& flush) {
   return Outcome::Done();
 }
 
+state::OutcomeOr Apply(Effects& effects, const EndObservation&) {
+  KONSUL_RETURN_IF_ERROR(DeleteIfThere(effects, Table::kUsage, kObservedKey));
+  return Outcome::Done();
+}
+
 absl::Status OnToken(Effects& effects, absl::string_view accessor,
                      std::optional<absl::string_view> value) {
   return value ? absl::OkStatus() : DeleteIfThere(effects, TokenQuota::kTable, accessor);
@@ -283,6 +288,7 @@ template struct Codec<quota::UsageRow>;
 template struct UnionCodec<quota::SetTokenQuota>;
 template struct UnionCodec<quota::SetSettings>;
 template struct UnionCodec<quota::Flush>;
+template struct UnionCodec<quota::EndObservation>;
 template void WriteJson(const quota::TokenLimits&, JsonWriter&);
 template absl::Status ReadJson(const boost::json::value&, Others, quota::TokenLimits&);
 template std::vector<Member> Describe<quota::TokenLimits>();

@@ -221,12 +221,26 @@ struct Flush {
   }
   friend bool operator==(const Flush&, const Flush&) = default;
 };
+// From a server that does not meter. Nothing counts as idle before it has been observed anew.
+struct EndObservation {
+  bool unused = false;
+
+  static constexpr uint8_t kCommand = 64;
+  static constexpr uint64_t kLevel = state::kLevelShares;
+  static constexpr auto kWrites = state::Writes::kLocal;
+  static constexpr auto kInNamespace = state::InNamespace::kRefused;
+  static constexpr auto Fields() {
+    return record::List(record::Hidden(&EndObservation::unused, 0));
+  }
+  friend bool operator==(const EndObservation&, const EndObservation&) = default;
+};
 // How long a repeated Flush is recognized.
 inline constexpr uint64_t kRunKept = 7 * kDay;
 
 state::OutcomeOr Apply(state::Effects& effects, const SetTokenQuota& command);
 state::OutcomeOr Apply(state::Effects& effects, const SetSettings& command);
 state::OutcomeOr Apply(state::Effects& effects, const Flush& flush);
+state::OutcomeOr Apply(state::Effects& effects, const EndObservation& end);
 
 // Triggers: a token's quota and a namespace's budget are deleted with them.
 absl::Status OnToken(state::Effects& effects, absl::string_view accessor,

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/time/time.h"
 #include "core/api/caller.h"
 #include "core/api/namespaces.h"
 #include "core/base/status.h"
@@ -23,6 +24,12 @@ absl::Status AtMost(absl::string_view what, size_t size, size_t limit) {
 }
 
 }  // namespace
+
+std::optional<WallTime> ParseExpiry(const std::string& text) {
+  absl::Time time;
+  if (!absl::ParseTime(absl::RFC3339_full, text, &time, nullptr)) return std::nullopt;
+  return WallTime{absl::ToUnixNanos(time)};
+}
 
 absl::Status Namespace::Validate() const {
   KONSUL_RETURN_IF_ERROR(api::ValidateNamespace(name));

@@ -12,6 +12,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
+#include "core/base/time.h"
 #include "core/record/field.h"
 #include "core/state/level.h"
 #include "core/state/table.h"
@@ -20,6 +21,11 @@
 namespace konsul::tenant {
 
 inline constexpr size_t kNamespacesMax = 1024;  // besides the default one
+
+// The key of a namespace's Meta that holds the time of its deletion.
+inline constexpr char kExpiresMeta[] = "konsul.io/expires";
+// An RFC 3339 time, as kExpiresMeta holds it.
+std::optional<WallTime> ParseExpiry(const std::string& text);
 
 // To a policy or role of the default namespace. The name is looked up whenever it is shown.
 struct Link {

@@ -1,17 +1,16 @@
-// What a server counts for its next anomaly::Report. A runtime of servers and namespaces. Nothing
-// suspends or fails.
-#ifndef KONSUL_CORE_ANOMALY_STORE_TALLY_H_
-#define KONSUL_CORE_ANOMALY_STORE_TALLY_H_
+// Lookups and check latencies of a namespace's services, counted for a feature that has added this
+// runtime and enabled it. Nothing suspends or fails.
+#ifndef KONSUL_CORE_API_TALLY_H_
+#define KONSUL_CORE_API_TALLY_H_
 
 #include <map>
 #include <string>
 
-#include "core/anomaly/store/series.h"
 #include "core/api/node.h"
 
-namespace konsul::anomaly {
+namespace konsul::api {
 
-struct Tally final : api::Runtime {
+struct Tally final : Runtime {
   static constexpr bool kServesFilteredReads = true;
   static constexpr size_t kServicesMax = 10'000, kInstancesMax = 100'000;
   struct Latency {
@@ -20,9 +19,9 @@ struct Tally final : api::Runtime {
     Instant reported;
   };
 
-  explicit Tally(api::Node&) {}
-  // Null unless the namespace watches Konsul's own series.
-  static Tally* Of(const api::Node& node) {
+  explicit Tally(Node&) {}
+  // Null unless it is enabled.
+  static Tally* Of(const Node& node) {
     auto* tally = node.Find<Tally>();
     return tally != nullptr && tally->enabled ? tally : nullptr;
   }
@@ -35,6 +34,6 @@ struct Tally final : api::Runtime {
   std::map<std::string, Latency> latencies;  // by state::ServiceKey
 };
 
-}  // namespace konsul::anomaly
+}  // namespace konsul::api
 
-#endif  // KONSUL_CORE_ANOMALY_STORE_TALLY_H_
+#endif  // KONSUL_CORE_API_TALLY_H_
