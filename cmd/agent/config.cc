@@ -305,6 +305,9 @@ absl::Status Complete(bool has_bind, bool has_datacenter, Config& config) {
         "without -bootstrap-expect or -retry-join, a new server waits for `konsulctl join`; use "
         "-bootstrap-expect=1 for a single server");
   }
+  if (config.disabled_features.contains("remediation") && !config.restart_commands.empty())
+    return absl::InvalidArgumentError(
+        "restart_commands needs remediation, which disable_features names: remove one of them");
   if (IsAny(config.bind_addr) && config.advertise_addr.empty()) {
     KONSUL_ASSIGN_OR_RETURN(config.advertise_addr,
                             AddressForOthers(config.bind_addr == "::", MachineAddresses()));

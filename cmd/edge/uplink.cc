@@ -197,6 +197,7 @@ absl::Status Uplink::Report() {
     for (const DeviceReport& each : request.devices) parts_.devices.ReportAgain(each.id);
     return response.status();
   }
+  for (const std::string& id : response->refused_devices) parts_.devices.ReportAgain(id);
   parts_.replica.SetTime(response->now);
   if (std::exchange(epoch_, response->epoch) != response->epoch) parts_.devices.ReportAll();
   refusal_ = response->error;

@@ -16,6 +16,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "cmd/konsulctl/commands.h"
 #include "cmd/konsulctl/common_flags.h"
@@ -26,6 +27,7 @@
 #include "core/archive/tar.h"
 #include "core/base/status.h"
 #include "core/gzip/stream.h"
+#include "core/record/json_view.h"
 
 namespace konsul::ctl {
 namespace {
@@ -98,6 +100,29 @@ absl::StatusOr<Settings> SettingsOf(const flags::Parsed& parsed, WallTime now) {
   if (settings.archive && settings.path.ends_with('/')) settings.path += name;
   if (settings.archive && !absl::EndsWith(settings.path, ".tar.gz")) settings.path += ".tar.gz";
   return settings;
+}
+
+// The longest time slice of each task, from a response of /v1/agent/metrics. The longest is first.
+std::string SliceTable(absl::string_view metrics) {
+  struct Row {
+    double seconds = 0, cpu_seconds = 0;
+  };
+  boost::system::error_code error;
+  const boost::json::value parsed = boost::json::parse({metrics.data(), metrics.size()}, error);
+  std::map<std::string, Row> by_task;
+  for (const record::JsonView gauge : record::JsonView(parsed)["Gauges"].List()) {
+    const std::string name = gauge["Name"].Text(), task = gauge["Labels"]["task"].Text();
+    if (name.ends_with("longest_slice_seconds")) by_task[task].seconds = gauge["Value"].Number();
+    if (name.ends_with("longest_slice_cpu_seconds"))
+      by_task[task].cpu_seconds = gauge["Value"].Number();
+  }
+  std::vector<std::pair<std::string, Row>> rows(by_task.begin(), by_task.end());
+  std::ranges::stable_sort(rows, {}, [](const auto& row) { return -row.second.seconds; });
+  std::string table = "Longest, ms  CPU, ms  Task or route\n";
+  for (const auto& [task, row] : rows)
+    absl::StrAppendFormat(&table, "%11.1f %8.1f  %s\n", 1000 * row.seconds, 1000 * row.cpu_seconds,
+                          task);
+  return table;
 }
 
 class Bundle {
@@ -197,6 +222,7 @@ class Bundle {
       return absl::OkStatus();
     }
     Add(question.file, absl::StrCat(reply->body, behind));
+    if (question.capture == kMetrics) files_["time-slices.txt"] = SliceTable(reply->body);
     return absl::OkStatus();
   }
 

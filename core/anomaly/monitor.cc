@@ -150,7 +150,7 @@ void Monitor::Add(const Watch& watch, const std::string& service, const std::str
   auto found = series_.find(key);
   if (found == series_.end()) {
     if (!std::isfinite(value)) return;
-    if (shared_.series >= kSeriesMax ||
+    if ((shared_.series >= kSeriesMax && series_.size() >= kSeriesGuaranteed) ||
         (node_.scope != 0 && series_.size() >= kSeriesInNamespaceMax)) {
       full_.insert(watch.name);
       return;
@@ -232,12 +232,8 @@ absl::Status Monitor::Send(size_t least) {
     Samples command{.series = std::exchange(tracks_, {})};
     take(rows_, command.rows);
     take(anomalies_, command.anomalies);
-    KONSUL_RETURN_IF_ERROR(RetryOverload(node_, [&] {
-      // A deposed leader would forward it.
-      if (node_.cluster.Stats().role != raft::Role::kLeader)
-        return absl::CancelledError("leadership lost");
-      return api::ExecuteAsServer(node_, command).status();
-    }));
+    KONSUL_RETURN_IF_ERROR(
+        RetryOverload(node_, [&] { return api::ExecuteAsServer(node_, command).status(); }));
   }
   return absl::OkStatus();
 }

@@ -64,9 +64,9 @@ class LogStream final : public EventSource {
         next_(next),
         sent_(resumed ? after : Index()),
         progress_at_(resumed ? NextProgress() : Instant::Past()) {
-    ++node_.streams.open;
+    node_.streams.CountStream(1);
   }
-  ~LogStream() override { --node_.streams.open; }
+  ~LogStream() override { node_.streams.CountStream(-1); }
   LogStream(const LogStream&) = delete;
   LogStream& operator=(const LogStream&) = delete;
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "core/api/reserve.h"
 #include "core/api/segments.h"
 #include "core/base/check.h"
 #include "core/base/mutation.h"
@@ -28,8 +29,18 @@ void LongReads::Count(size_t bytes) {
   turn_bytes_ += bytes;
 }
 
-absl::Status LongReads::Enter() {
+absl::Status LongReads::Enter(const state::TableStore* owner) {
   if (replies_.full()) return replies_.Full();
+  const auto own = open_by_owner_.find(owner);
+  // It does not queue behind other namespaces.
+  if (!FitsReserve(options_.most, open_, own == open_by_owner_.end() ? 0 : own->second))
+    KONSUL_RETURN_IF_ERROR(AwaitRoom());
+  ++open_;
+  ++open_by_owner_[owner];
+  return absl::OkStatus();
+}
+
+absl::Status LongReads::AwaitRoom() {
   const absl::Status too_many = absl::ResourceExhaustedError(
       absl::StrCat("Too many long reads (", options_.most, ") on this server; try again"));
   if (waiting_ >= options_.waiting_max) return too_many;
@@ -45,16 +56,16 @@ absl::Status LongReads::Enter() {
     its_turn = true;
   }
   --waiting_;
-  if (status.ok()) ++open_;
-  KONSUL_CHECK(open_ <= options_.most && waiting_ < options_.waiting_max);
+  KONSUL_CHECK(waiting_ < options_.waiting_max);
   // There may be room for the next one, too; or it was woken for nothing.
-  if (open_ < options_.most) left_.WakeOne();
+  if (open_ + (status.ok() ? 1 : 0) < options_.most) left_.WakeOne();
   return absl::IsDeadlineExceeded(status) ? too_many : status;
 }
 
-void LongReads::Leave() {
+void LongReads::Leave(const state::TableStore* owner) {
   KONSUL_CHECK(open_ > 0);
   --open_;
+  if (--open_by_owner_.at(owner) == 0) open_by_owner_.erase(owner);
   left_.WakeOne();
 }
 
@@ -81,13 +92,13 @@ void FrozenTables::EndIfPausedTooLong() {
   status_ = absl::DeadlineExceededError("the client is too slow while others wait");
   tables_.reset();
   long_ = false;
-  --reads_.open_;
+  reads_.Leave(owner_);
 }
 
 const absl::Status& FrozenTables::BecomeLong() const {
   if (long_ || !status_.ok()) return status_;
   if (before_) std::exchange(before_, nullptr)();
-  status_ = reads_.Enter();
+  status_ = reads_.Enter(owner_);
   long_ = status_.ok();
   return status_;
 }

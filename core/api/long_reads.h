@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <functional>
 #include <list>
+#include <map>
 #include <memory>
 #include <optional>
 
@@ -60,8 +61,9 @@ class LongReads {
   friend class FrozenTables;
   // Suspends until there is room for one more. ResourceExhausted when there is none for long, and
   // when clients have not taken what was read for them.
-  absl::Status Enter();
-  void Leave();
+  absl::Status Enter(const state::TableStore* owner);
+  absl::Status AwaitRoom();
+  void Leave(const state::TableStore* owner);
   // For one more. May end one whose client has paused for too long.
   bool HasRoom();
   void Count(size_t bytes);
@@ -70,6 +72,8 @@ class LongReads {
   const Options options_;
   http::ReplyMemory& replies_;
   size_t open_ = 0;
+  // Of each namespace, by its tables; never iterated.
+  std::map<const state::TableStore*, size_t> open_by_owner_;
   size_t waiting_ = 0;
   uint64_t turn_ = 0;      // the last one in which somebody read, by the scheduler's switches
   size_t turn_bytes_ = 0;  // of the rows that were looked at in it
@@ -82,10 +86,13 @@ class LongReads {
 class FrozenTables final : public state::ReadTxn {
  public:
   FrozenTables(LongReads& reads, state::TableStore& store)
-      : reads_(reads), tables_(store.Freeze()), room_(reads.options().piece_bytes / 2) {}
+      : reads_(reads),
+        owner_(&store),
+        tables_(store.Freeze()),
+        room_(reads.options().piece_bytes / 2) {}
   ~FrozenTables() override {
     Resume().IgnoreError();
-    if (long_) reads_.Leave();
+    if (long_) reads_.Leave(owner_);
   }
   FrozenTables(const FrozenTables&) = delete;
   FrozenTables& operator=(const FrozenTables&) = delete;
@@ -120,6 +127,7 @@ class FrozenTables final : public state::ReadTxn {
   void Count(absl::string_view key, absl::string_view value) const;
 
   LongReads& reads_;
+  const state::TableStore* const owner_;
   std::unique_ptr<state::ReadTxn> tables_;  // null: ended
   std::optional<std::list<FrozenTables*>::iterator> paused_;
   Instant paused_since_;

@@ -44,13 +44,18 @@ struct Streams {
   // Before a stream is opened that follows so many prefixes, or names. ResourceExhausted when there
   // are too many others, InvalidArgument for too many prefixes.
   absl::Status Check(size_t prefixes) const;
+  // Adds 1 or -1.
+  void CountStream(int change);
+  void CountState(int change);
+  bool HasRoomForState() const;
 
   env::Env env;
   state::ChangeLog& changes;
   const Options options;
   const std::shared_ptr<Counts> counts;
-  size_t& open = counts->open;
-  size_t& states = counts->states;  // being sent, and too large for one piece
+  size_t own_open = 0, own_states = 0;  // of this namespace
+  const size_t& open = counts->open;
+  const size_t& states = counts->states;  // being sent, and too large for one piece
   fiber::WaitList& state_ended = counts->state_ended;
 };
 

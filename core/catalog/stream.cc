@@ -60,7 +60,7 @@ ServiceStream::ServiceStream(api::Node& node, Request request)
       request_(std::move(request)),
       prefixes_(PrefixesOf(request_.names)),
       alive_at_(shared_.env.After(shared_.options.progress_interval)) {
-  ++shared_.open;
+  shared_.CountStream(1);
   if (!request_.after) return;
   Follow(*request_.after);
   told_ = *request_.after;
@@ -69,7 +69,7 @@ ServiceStream::ServiceStream(api::Node& node, Request request)
 ServiceStream::~ServiceStream() {
   LeaveTables();
   KONSUL_CHECK(shared_.open > 0);
-  --shared_.open;
+  shared_.CountStream(-1);
 }
 
 void ServiceStream::Follow(Index after) {
@@ -85,7 +85,7 @@ void ServiceStream::LeaveTables() {
   tables_.reset();
   if (!std::exchange(counted_, false)) return;
   KONSUL_CHECK(shared_.states > 0);
-  --shared_.states;
+  shared_.CountState(-1);
   shared_.state_ended.WakeOne();
 }
 
@@ -177,13 +177,13 @@ absl::StatusOr<std::optional<api::Event>> ServiceStream::Tell() {
   } while (json.size() + hidden < shared_.options.piece_bytes);
   json.EndObject();
   if (key && !counted_) {
-    if (shared_.states >= shared_.options.states_max) {
+    if (!shared_.HasRoomForState()) {
       LeaveTables();
       if (whole_) reader_.reset();
       queues_ = true;
       return std::nullopt;
     }
-    ++shared_.states;
+    shared_.CountState(1);
     counted_ = true;
   }
   api::Event event{.name = whole_ ? "state" : "change"};

@@ -285,6 +285,35 @@ absl::Status RegisterDevice(api::Node& node, const Site& site, const Device& giv
   return absl::StartsWith(status.message(), "Name: ") ? absl::OkStatus() : status;
 }
 
+// A report is never refused, because it carries the devices' health. Instead, a device keeps its
+// stored state if the new one would exceed the namespace's byte quota.
+absl::Status KeepWithinQuota(api::Node& node, const Site& site, std::vector<DeviceReport>& devices,
+                             SyncResponse& response) {
+  const api::FrozenTables tables(node.long_reads, node.store);
+  KONSUL_ASSIGN_OR_RETURN(const auto space, tenant::Find(tables, node.name_space));
+  if (!space || space->quota.bytes == 0 || state::LevelOf(tables) < state::kLevelShares)
+    return tables.status();
+  uint64_t used = state::Usage::Of(tables).bytes;
+  for (DeviceReport& each : devices) {
+    KONSUL_ASSIGN_OR_RETURN(
+        DeviceStatus stored,
+        ReadState<DeviceStatus>(tables, absl::StrCat(kDeviceRow, site.name, ".", each.id)));
+    if (each.status.reported.size() <= stored.reported.size()) continue;
+    const uint64_t growth = each.status.reported.size() - stored.reported.size();
+    if (used + growth <= space->quota.bytes) {
+      used += growth;
+      continue;
+    }
+    each.status.reported = std::move(stored.reported);
+    response.refused_devices.push_back(each.id);
+    response.error =
+        absl::StrCat("Quota exceeded: namespace \"", space->name, "\" uses ", used, " of ",
+                     space->quota.bytes, " Bytes, so the state of device \"", each.id,
+                     "\" is not stored. Delete some, or have the quota raised");
+  }
+  return tables.status();
+}
+
 Answer Report(Call& call, Site site, SyncRequest request) {
   api::Node& node = call.node;
   if (site.key.empty()) {
@@ -295,9 +324,10 @@ Answer Report(Call& call, Site site, SyncRequest request) {
   request.status.key = site.key;
   request.status.address = call.request.peer.host;
   request.status.last_contact = record::FormatRfc3339(node.env.clock.WallNow());
+  SyncResponse response;
+  KONSUL_RETURN_IF_ERROR(KeepWithinQuota(node, site, request.devices, response));
   KONSUL_RETURN_IF_ERROR(RequireSuccess(
       api::ExecuteAsServer(node, Contact{site.name, request.status, std::move(request.devices)})));
-  SyncResponse response;
   const auto store_each = [&](const auto& list, auto store, uint64_t& done) {
     for (const Instant end = node.env.After(5s); done < list.size() && node.env.clock.Now() < end;
          ++done) {

@@ -63,6 +63,27 @@ TEST_F(ReceiptTest, AFullGenerationRefusesNewKeysAndStillReplays) {
   EXPECT_EQ(Put("b"), "ok");
 }
 
+TEST_F(ReceiptTest, EachTokenHasAShareBeyondAFullGeneration) {
+  EXPECT_EQ(world.Say(state::RaiseLevel{state::kLevelShares}), "ok");
+  auto txn = world.store().Write();
+  ASSERT_TRUE(txn->Put(state::Table::kMeta, idempotency::kMetaBytes,
+                       state::EncodeU64(idempotency::kGenerationBytesMax))
+                  .ok());
+  ASSERT_TRUE(txn->Commit().ok());
+  txn.reset();
+  const auto key = [](const char* token, int number) {
+    return absl::StrCat(token, std::string(1, '\0'), std::string(400, 'k'), number);
+  };
+  int accepted = 0;
+  while (accepted < 10'000 && Put(key("greedy", accepted)) == "ok") ++accepted;
+  EXPECT_GT(accepted, 3000);
+  EXPECT_LT(accepted, 5000);
+  EXPECT_EQ(Put(key("other", 0)), "ok");
+  EXPECT_EQ(world.Say(Rotate{0}), "ok");
+  while (world.Say(Rotate{1}) == "no") continue;
+  EXPECT_EQ(world.Rows(Receipt::kTable), 0u);
+}
+
 TEST_F(ReceiptTest, OnlyTheCommandsOfClientsAreEnclosed) {
   const std::string once = state::EncodeCommand(Once{"a", 1, "", ""});
   for (const std::string& command :

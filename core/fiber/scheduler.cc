@@ -34,6 +34,7 @@ void Scheduler::Run(Instant now, size_t max_switches) {
     Fiber* fiber = runnable_.front();
     runnable_.pop_front();
     fiber->runnable_ = false;
+    if (observer_ != nullptr) observer_->BeginSlice();
     current_ = fiber;
     ++switches_;
     fiber->context_.Resume();

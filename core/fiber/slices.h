@@ -18,6 +18,7 @@ class Fiber;
 // Called outside any fiber.
 class SliceObserver {
  public:
+  virtual void BeginSlice() {}
   // Returns false to end the turn, so that the driver can collect events and expire deadlines.
   virtual bool EndSlice(const Fiber& fiber) = 0;
 

@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/status.h"
 #include "core/record/codec_impl.h"
+#include "core/state/level.h"
 #include "core/state/meta.h"
 #include "core/state/rows.h"
 
@@ -17,9 +18,16 @@ using state::Outcome;
 using state::Table;
 
 constexpr size_t kDeletionsMax = 512;  // of one command
+// Beyond the limit, as in docs/reference/limits.md#shares.
+constexpr uint64_t kReserveBytes = kGenerationBytesMax / 8, kShareBytes = kReserveBytes / 8;
 
 std::string RowKey(uint64_t generation, absl::string_view key = "") {
   return absl::StrCat(state::EncodeU64(generation), key);
+}
+
+uint64_t ShareUsed(const state::ReadTxn& txn, absl::string_view key) {
+  const auto row = state::FindRow<Receipt>(txn, key).value_or(std::nullopt);
+  return row ? state::DecodeU64(row->outcome).value_or(0) : 0;
 }
 
 Outcome Carrying(const Receipt& receipt) {
@@ -42,7 +50,13 @@ state::OutcomeOr Apply(state::Effects& effects, const Once& once,
     return Outcome::Refused(absl::StrCat(kReused, ": use a new key for each write"));
   }
   KONSUL_ASSIGN_OR_RETURN(const uint64_t bytes, state::ReadMetaU64(txn, kMetaBytes));
-  if (bytes >= kGenerationBytesMax)
+  const bool is_full = bytes >= kGenerationBytesMax;
+  // A token's use of the reserve is a row that is deleted with its generation.
+  const std::string share_key = RowKey(generation, once.key.substr(0, once.key.find('\0')));
+  const uint64_t share_used = is_full ? ShareUsed(txn, share_key) : 0;
+  const bool has_share = is_full && state::LevelOf(txn) >= state::kLevelShares &&
+                         bytes < kGenerationBytesMax + kReserveBytes && share_used < kShareBytes;
+  if (is_full && !has_share)
     return Outcome::Refused(absl::StrCat(kFull, "; nothing was written. Retry within two minutes"));
 
   KONSUL_ASSIGN_OR_RETURN(Outcome outcome, apply());
@@ -63,6 +77,10 @@ state::OutcomeOr Apply(state::Effects& effects, const Once& once,
   KONSUL_RETURN_IF_ERROR(effects.Put(Receipt::kTable, key, row));
   KONSUL_RETURN_IF_ERROR(
       effects.Put(Table::kMeta, kMetaBytes, state::EncodeU64(bytes + key.size() + row.size())));
+  if (has_share) {
+    const Receipt share{.outcome = state::EncodeU64(share_used + key.size() + row.size())};
+    KONSUL_RETURN_IF_ERROR(effects.Put(Receipt::kTable, share_key, record::Encode(share)));
+  }
   return response;
 }
 

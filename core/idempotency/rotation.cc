@@ -6,6 +6,7 @@
 #include "core/api/execute.h"
 #include "core/api/node.h"
 #include "core/api/runtimes.h"
+#include "core/base/status.h"
 #include "core/idempotency/feature.h"
 #include "core/state/meta.h"
 #include "core/state/watch_index.h"
@@ -39,10 +40,12 @@ void AddRuntimes(api::Runtimes& runtimes) { runtimes.Add<Generation>().Update();
 absl::Status RotateReceipts(api::Node& node) {
   auto& generation = node.Get<Generation>();
   generation.Update();
-  if (node.env.clock.Now() < generation.ends) return absl::OkStatus();
-  absl::Status status = api::ExecuteAsServer(node, Rotate{generation.number}).status();
-  generation.Update();
-  return status;
+  // Each command deletes only some of the old receipts.
+  while (node.env.clock.Now() >= generation.ends) {
+    KONSUL_RETURN_IF_ERROR(api::ExecuteAsServer(node, Rotate{generation.number}).status());
+    generation.Update();
+  }
+  return absl::OkStatus();
 }
 
 }  // namespace konsul::idempotency

@@ -49,7 +49,7 @@ Stream::Stream(api::Node& node, StreamRequest request)
       request_(std::move(request)),
       alive_at_(shared_.env.After(shared_.options.progress_interval)),
       state_over_(request_.after.has_value()) {
-  ++shared_.open;
+  shared_.CountStream(1);
   request_.prefixes = state::DistinctPrefixes(std::move(request_.prefixes));
   if (request_.after) BeginAt(*request_.after);
 }
@@ -57,7 +57,7 @@ Stream::Stream(api::Node& node, StreamRequest request)
 Stream::~Stream() {
   EndState();
   KONSUL_CHECK(shared_.open > 0);
-  --shared_.open;
+  shared_.CountStream(-1);
 }
 
 void Stream::BeginAt(Index index) {
@@ -75,7 +75,7 @@ void Stream::EndState() {
   tables_.reset();
   if (!std::exchange(counted_, false)) return;
   KONSUL_CHECK(shared_.states > 0);
-  --shared_.states;
+  shared_.CountState(-1);
   shared_.state_ended.WakeOne();
 }
 
@@ -116,12 +116,12 @@ absl::StatusOr<std::optional<StreamEvent>> Stream::NextState() {
     EndState();
     state_over_ = true;
   } else if (!counted_) {
-    if (shared_.states >= shared_.options.states_max) {
+    if (!shared_.HasRoomForState()) {
       tables_.reset();
       prefix_ = 0;
       return Quiet();
     }
-    ++shared_.states;
+    shared_.CountState(1);
     counted_ = true;
   }
   return event;

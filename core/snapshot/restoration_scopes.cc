@@ -10,6 +10,7 @@
 #include "core/snapshot/incoming.h"
 #include "core/snapshot/restoration.h"
 #include "core/state/keys.h"
+#include "core/state/level.h"
 #include "core/state/meta.h"
 #include "core/state/rows.h"
 #include "core/state/scope.h"
@@ -58,10 +59,11 @@ absl::Status Restoration::MergeScope(uint64_t scope, const std::string& name, In
   // A namespace that the snapshot does not have is merged only to count what is removed.
   const bool stays = scopes_.contains(scope);
   state::Usage usage;
+  const uint64_t level = state::LevelOf(present_);
   const auto store = [&](Table table, absl::string_view key, absl::string_view value) {
     if (!stays) return absl::OkStatus();
     if (key.size() > state::kScopedKeyMax) return InvalidRow(table, key, "too long");
-    usage.Count(table, key, value, 1);
+    if (state::Usage::Counts(table, level)) usage.Count(table, key, value, 1);
     if (table == Table::kNodeScopes) {
       derived_[{table, absl::StrCat(state::NodePrefix(key), state::EncodeU64(scope))}] = "";
     }

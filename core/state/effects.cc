@@ -2,6 +2,7 @@
 
 #include "core/base/status.h"
 #include "core/state/meta.h"
+#include "core/state/scope.h"
 #include "core/state/scopes.h"
 #include "core/state/table_info.h"
 
@@ -13,6 +14,13 @@ constexpr uint64_t kPut = 1;
 constexpr uint64_t kDelete = 2;
 constexpr uint64_t kDeletePrefix = 3;
 
+// Such as its usage, which each datacenter computes for itself.
+bool IsNamespaceMeta(Table table, absl::string_view key) {
+  const std::optional<ScopedKey> scoped =
+      table == Table::kScoped ? ScopedKey::Parse(key) : std::nullopt;
+  return scoped && scoped->table == Table::kMeta;
+}
+
 }  // namespace
 
 void Effects::Mention(Table table, absl::string_view key) {
@@ -23,7 +31,7 @@ void Effects::Mention(Table table, absl::string_view key) {
 
 absl::Status Effects::Replay(Table table, absl::string_view key,
                              std::optional<absl::string_view> value) {
-  wrote_replicated_ |= InfoOf(table).replicated();
+  wrote_replicated_ |= InfoOf(table).replicated() && !IsNamespaceMeta(table, key);
   digest_.Add((value ? kPut : kDelete) << 8 | static_cast<uint64_t>(table));
   digest_.Add(key);
   if (value) digest_.Add(*value);

@@ -44,7 +44,7 @@ class ScopedWrites final : public WriteTxn {
       return absl::OkStatus();
     }
     if (!Replaces(table, key)) return absl::OkStatus();
-    if (PlaceOf(table) < Usage::kCounted.size()) usage_->Count(table, key, value, 1);
+    if (Counts(table)) usage_->Count(table, key, value, 1);
     return root_.Put(Table::kScoped, ScopedKey{scope_, table, key}.Stored(), value);
   }
   absl::Status Delete(Table table, absl::string_view key) override {
@@ -59,13 +59,16 @@ class ScopedWrites final : public WriteTxn {
   const std::string& dropped() const { return dropped_; }
 
  private:
+  bool Counts(Table table) const {
+    return Usage::Counts(table, InfoOf(table).in_quota ? LevelOf(root_.read()) : 0);
+  }
   // Subtracts the present row. False if the namespace may not write it.
   bool Replaces(Table table, absl::string_view key) {
     if (!IsScoped(table, key)) {
       dropped_ = absl::StrCat(InfoOf(table).type, " rows belong to the default namespace");
       return false;
     }
-    if (PlaceOf(table) == Usage::kCounted.size()) return true;
+    if (!Counts(table)) return true;
     if (!usage_) usage_ = Usage::Of(tables_);
     if (const auto before = Get(table, key)) usage_->Count(table, key, *before, -1);
     return true;
@@ -134,12 +137,15 @@ uint64_t Usage::Rows(Table table) const {
   return PlaceOf(table) < rows.size() ? rows[PlaceOf(table)] : 0;
 }
 
+bool Usage::Counts(Table table, uint64_t level) {
+  return PlaceOf(table) < kCounted.size() || (InfoOf(table).in_quota && level >= kLevelShares);
+}
+
 void Usage::Count(Table table, absl::string_view key, absl::string_view value, int sign) {
-  if (PlaceOf(table) == rows.size()) return;
   const auto factor = static_cast<uint64_t>(sign);
-  rows[PlaceOf(table)] += factor;
+  if (PlaceOf(table) < rows.size()) rows[PlaceOf(table)] += factor;
   if (table == Table::kKv || table == Table::kKvVersions || table == Table::kServices ||
-      table == Table::kQueries) {
+      table == Table::kQueries || InfoOf(table).in_quota) {
     bytes += factor * (key.size() + value.size());
   }
 }
@@ -183,6 +189,31 @@ std::unique_ptr<WriteTxn> ScopedStore::Write() {
 
 absl::StatusOr<std::unique_ptr<Replacement>> ScopedStore::Replace() {
   return absl::FailedPreconditionError("a namespace is written by the state machine only");
+}
+
+absl::Status CountQuotaTables(Effects& root) {
+  for (uint64_t next = 1; next != 0;) {
+    std::optional<uint64_t> scope;
+    root.read().Scan(Table::kScoped, EncodeU64(next), [&](absl::string_view stored, auto) {
+      scope = DecodeU64(stored.substr(0, kIdBytes));
+      return false;
+    });
+    if (!scope) break;
+    const ScopedTables tables(root.read(), *scope);
+    Usage usage = Usage::Of(tables);
+    for (const TableInfo& info : kTables) {
+      if (!info.in_quota) continue;
+      tables.Scan(info.table, "", [&](absl::string_view key, absl::string_view value) {
+        usage.Count(info.table, key, value, 1);
+        return true;
+      });
+    }
+    const std::string key = ScopedKey{*scope, Table::kMeta, Usage::kMetaKey}.Stored();
+    if (usage != Usage::Of(tables))
+      KONSUL_RETURN_IF_ERROR(root.Put(Table::kScoped, key, usage.Encode()));
+    next = *scope + 1;
+  }
+  return absl::OkStatus();
 }
 
 absl::StatusOr<std::string> RunInScope(Effects& root, uint64_t scope,

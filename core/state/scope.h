@@ -53,11 +53,13 @@ struct Usage {
   std::string Encode() const;
   // 0 for a table that is not counted.
   uint64_t Rows(Table table) const;
-  // Adds a row with `sign` 1, and subtracts it with -1.
+  // Whether a namespace's rows of the table are counted, at this feature level.
+  static bool Counts(Table table, uint64_t level);
+  // For a table that Counts. Adds a row with `sign` 1, and subtracts it with -1.
   void Count(Table table, absl::string_view key, absl::string_view value, int sign);
 
   std::array<uint64_t, kCounted.size()> rows = {};
-  uint64_t bytes = 0;  // as stored, of keys, their versions, services and prepared queries
+  uint64_t bytes = 0;  // as stored, of keys, versions, services, queries and TableInfo::in_quota
 
   friend bool operator==(const Usage&, const Usage&) = default;
 };
@@ -95,6 +97,9 @@ class ScopedStore final : public TableStore {
   TableStore& base_;
   const uint64_t scope_;
 };
+
+// When the level reaches kLevelShares: adds the tables that count from then on to every Usage.
+absl::Status CountQuotaTables(Effects& root);
 
 // Runs a part of a command in a namespace, and updates its Usage. The result says why a write was
 // dropped: its key exceeds kScopedKeyMax, or its table is shared. The caller must then discard all

@@ -3,11 +3,12 @@
 //
 //   turns   between two moments in which other fibers run, those that send heartbeats among them,
 //           nobody reads and writes more rows than the server gives a turn
+//   slices  nor does anybody allocate more often than a time slice allows
 //   memory  what is held for requests, and for answers that clients have not taken, has its limits
 //
-// Does not check: work that needs no tables, memory that is in neither account, and a server that
-// loads its tables, which serves nobody yet. That nothing is held for clients that have gone is
-// seen at the end of a run (resources.h).
+// Does not check: work that neither needs tables nor allocates, memory that is in neither account,
+// and a server that loads its tables, which serves nobody yet. That nothing is held for clients
+// that have gone is seen at the end of a run (resources.h).
 #ifndef KONSUL_SIM_CHECKERS_COSTS_H_
 #define KONSUL_SIM_CHECKERS_COSTS_H_
 
@@ -44,6 +45,9 @@ struct ClientMemory {
 
 class Costs final : public ServerOracle {
  public:
+  // The work around an allocation takes about 0.1 microseconds or more, and a slice may take 10 ms.
+  static constexpr uint64_t kSliceAllocationsMax = 100'000;
+
   explicit Costs(Findings& findings) : findings_(findings) {}
   std::vector<Invariant> invariants() const override { return {{"costs"}}; }
 
@@ -51,6 +55,7 @@ class Costs final : public ServerOracle {
   void OnTurn(const std::string& server, const Turn& turn) {
     if (turn.cost - turn.largest > turn.cost_max) Report(server, turn);
   }
+  void OnLongSlice(const std::string& server, const std::string& task, uint64_t allocations);
   // `what` it is held for.
   void OnMemory(const std::string& server, const char* what, const ClientMemory& memory) {
     if (memory.bytes > memory.bytes_max) Report(server, what, memory);

@@ -1,6 +1,7 @@
 #include "sim/cluster/server_meter.h"
 
 #include "core/state/pace.h"
+#include "sim/cluster/allocations.h"
 #include "sim/cluster/measured_tables.h"
 
 namespace konsul::cluster {
@@ -22,6 +23,23 @@ std::unique_ptr<state::TableStore> ServerMeter::Around(state::TableStore& tables
         if (node_ != nullptr) OnRow(scheduler, value_bytes);
       },
       [this] { oracle_.OnPartialCommit(server_); });
+}
+
+void ServerMeter::Serves(const api::Node* node) {
+  responses_ = Responses();
+  if (node_ != nullptr) node_->env.scheduler.SetObserver(nullptr);
+  node_ = node;
+  if (node_ != nullptr) node_->env.scheduler.SetObserver(this);
+  BeginSlice();
+}
+
+void ServerMeter::BeginSlice() { allocations_ = Allocations(); }
+
+bool ServerMeter::EndSlice(const fiber::Fiber& fiber) {
+  const uint64_t work = Allocations() - allocations_;
+  if (work > checkers::Costs::kSliceAllocationsMax)
+    oracle_.OnLongSlice(server_, fiber.Task(), work);
+  return true;
 }
 
 void ServerMeter::OnRow(const fiber::Scheduler& scheduler, size_t value_bytes) {

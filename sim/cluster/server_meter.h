@@ -1,5 +1,5 @@
-// What one server costs its machine while it serves: the rows of each turn, and the memory that it
-// holds for clients. Tells the oracle sim/checkers/costs.h.
+// What one server costs its machine while it serves: the rows and allocations of each turn, and the
+// memory that it holds for clients. Tells the oracle sim/checkers/costs.h.
 #ifndef KONSUL_SIM_CLUSTER_SERVER_METER_H_
 #define KONSUL_SIM_CLUSTER_SERVER_METER_H_
 
@@ -17,17 +17,16 @@
 namespace konsul::cluster {
 
 // Outlives the processes of its machine.
-class ServerMeter final : public node::Meter {
+class ServerMeter final : public node::Meter, public fiber::SliceObserver {
  public:
   ServerMeter(std::string server, const node::Options& options, checkers::Costs& oracle)
       : server_(std::move(server)), options_(options), oracle_(oracle) {}
 
   std::unique_ptr<state::TableStore> Around(state::TableStore& tables,
                                             const fiber::Scheduler& scheduler) override;
-  void Serves(const api::Node* node) override {
-    responses_ = Responses();
-    node_ = node;
-  }
+  void Serves(const api::Node* node) override;
+  void BeginSlice() override;
+  bool EndSlice(const fiber::Fiber& fiber) override;
 
   // Its fibers ran, and all of them wait.
   void AfterStep();
@@ -49,7 +48,8 @@ class ServerMeter final : public node::Meter {
   const api::Node* node_ = nullptr;            // null while it does not serve
   std::map<std::string, uint64_t> responses_;  // of earlier processes
   checkers::Turn turn_;
-  uint64_t switch_ = 0;  // of the scheduler, that began the turn
+  uint64_t allocations_ = 0;  // when the present slice began
+  uint64_t switch_ = 0;       // of the scheduler, that began the turn
 };
 
 }  // namespace konsul::cluster

@@ -196,6 +196,7 @@ std::vector<Mutant> MakeAll() {
              "random numbers, and so election time-outs, depend on the machine's own clock",
              "FoundationDB's first rule", {"default"}, &SeedFromMachineClock,
              /*nondeterminism=*/true),
+      InCode(M::kRulesAreFree, "Konsul", {"rule-limits"}),
       InCode(M::kHashOrder, "FoundationDB's first rule", {"five"}, /*nondeterminism=*/true),
   };
 }

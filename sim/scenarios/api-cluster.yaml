@@ -85,7 +85,7 @@ spec:
       == . {"SHA":"","BuildDate":"1970-01-01T00:00:01Z","HumanVersion":"","FIPS":""}
     GET /v1/agent/ui
       == . {"Node":"a1","Datacenter":"dc1","PrimaryDatacenter":"dc1","Server":false,"Version":"","ACLsEnabled":true,"DashboardURLTemplates":{},
-      ... "ChaosResults":false}
+      ... "ChaosResults":false,"DisabledFeatures":[]}
     GET /v1/agent/host
       = . {"Memory":{"total":8589934592,"used":1073741824,"usedPercent":12.5},"CPU":[{"cores":1}],"Host":{"platform":"konsul-sim"},"Disk":{"path":"/"}}
       len /CPU/0 13

@@ -73,6 +73,7 @@ spec:
     - {name: audit, type: audit}
     - {name: telemetry, type: telemetry}
     - {name: https, type: https}
+    - {name: disabled, type: disabled-features}
   operator: {rate: 1/s, mix: {transfer: 2, snapshot: 3, add: 2, remove: 2, leave: 1, readmit: 1, replace: 4}}
   faults:
     - name: cut

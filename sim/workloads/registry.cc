@@ -70,6 +70,7 @@ WorkloadType EdgeNodes();
 WorkloadType Peerings();
 WorkloadType VirtualAddresses();
 WorkloadType PortalModel();
+WorkloadType DisabledFeatures();
 WorkloadType Applications();
 WorkloadType CopiedNodes();
 
@@ -135,6 +136,7 @@ const std::vector<WorkloadType>& WorkloadTypes() {
                                                                Peerings(),
                                                                VirtualAddresses(),
                                                                PortalModel(),
+                                                               DisabledFeatures(),
                                                                Applications(),
                                                                CopiedNodes()};
   return *all;

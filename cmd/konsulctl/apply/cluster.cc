@@ -38,6 +38,7 @@ absl::Status ErrorOf(const Scope& scope, const http::Response& reply) {
       code = absl::StatusCode::kUnavailable;
   }
   if (reply.status == 403) code = absl::StatusCode::kPermissionDenied;
+  if (reply.status == 501) code = absl::StatusCode::kUnimplemented;  // a disabled feature
   return {code, absl::StrCat(absl::StripAsciiWhitespace(reply.body), " (status ", reply.status,
                              " in ", Describe(scope), ")")};
 }

@@ -47,7 +47,7 @@ Answer ListPolicies(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(auto list, state::ListRows<Policy>(*tables));
   std::erase_if(list.rows, [&](const Policy& each) { return !alert::Shows(call, each.service); });
   KONSUL_ASSIGN_OR_RETURN(const std::string mass,
-                          list.rows.empty() ? "" : WhyMassFailure(call.node.root));
+                          list.rows.empty() ? "" : WhyMassFailure(call.node));
   KONSUL_ASSIGN_OR_RETURN(const auto rules, alert::ListRules(*tables, call.node.scope == 0));
   for (Policy& each : list.rows) {
     each.blocked = WhyBlocked(*tables, each, WallTimeOf(call.node));

@@ -18,8 +18,9 @@ Run NewRun(const api::Node& node, const Policy& policy, const std::string& servi
 absl::Status Plan(const api::Node& node, const api::Caller& caller, const Policy& policy,
                   const alert::Alert* alert, Run& run);
 
-// A reason for people if most services of the datacenter are failing, or nothing.
-absl::StatusOr<std::string> WhyMassFailure(api::Node& root);
+// A reason for people if most services of the datacenter are failing, or nothing. Leaves out the
+// worst of the namespaces other than `own`.
+absl::StatusOr<std::string> WhyMassFailure(api::Node& own);
 
 }  // namespace konsul::remedy
 

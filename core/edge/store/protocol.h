@@ -124,13 +124,15 @@ struct SyncResponse {
   // To a report: how many of each list are done, and why not all.
   uint64_t epoch = 0, registrations = 0, writes = 0;
   std::string error;
+  std::vector<std::string> refused_devices;  // whose reported state was not stored
 
   bool IsValid() const { return digests.size() % 8 == 0 && obsolete.size() % 8 == 0; }
   static constexpr auto Fields() {
     using R = SyncResponse;
     return record::List(Hidden(&R::now, 0), Hidden(&R::digests, 1), Hidden(&R::items, 2),
                         Hidden(&R::obsolete, 3), Hidden(&R::epoch, 4), Hidden(&R::registrations, 5),
-                        Hidden(&R::writes, 6), Hidden(&R::error, 7), Hidden(&R::truncated, 8));
+                        Hidden(&R::writes, 6), Hidden(&R::error, 7), Hidden(&R::truncated, 8),
+                        Hidden(&R::refused_devices, 9));
   }
 };
 

@@ -1,6 +1,7 @@
 // The virtual addresses by which transparent proxies tell services apart. An address follows from a
 // hash of the name, so that datacenters and rebuilt clusters nearly always agree. The table settles
-// collisions: its rows are never changed or removed, not even by a restore.
+// collisions: its rows are never changed, not even by a restore, and only those of services that a
+// peer no longer exports are removed.
 #ifndef KONSUL_CORE_MESH_CONFIG_ADDRESSES_H_
 #define KONSUL_CORE_MESH_CONFIG_ADDRESSES_H_
 
@@ -48,13 +49,28 @@ struct AssignAddresses {
 };
 state::OutcomeOr Apply(state::Effects& effects, const AssignAddresses& command);
 
+struct ReleaseAddresses {
+  std::vector<std::string> services;
+
+  static constexpr size_t kServicesMax = 512;
+  static constexpr uint8_t kCommand = 65;
+  static constexpr uint64_t kLevel = state::kLevelShares;
+  static constexpr auto kWrites = state::Writes::kLocal;
+  static constexpr auto kInNamespace = state::InNamespace::kRefused;
+  static constexpr auto Fields() {
+    return record::List(record::Hidden(&ReleaseAddresses::services, 0));
+  }
+  friend bool operator==(const ReleaseAddresses&, const ReleaseAddresses&) = default;
+};
+state::OutcomeOr Apply(state::Effects& effects, const ReleaseAddresses& command);
+
 // The number that a service gets unless another one has it.
 uint64_t PreferredAddress(absl::string_view service);
 // The IPv4 and the IPv6 address; empty if it has none yet. Suspends as `txn` does.
 absl::StatusOr<boost::json::array> AddressesOf(const state::ReadTxn& txn,
                                                absl::string_view service);
-// Gives addresses to the services that lack one, unless the table is full. Suspends until `root`
-// has applied that. Errors are those of api::ExecuteAsServer.
+// Gives addresses to the services that lack one, unless the table or their share is full. Suspends
+// until `root` has applied that. Errors are those of api::ExecuteAsServer.
 absl::Status EnsureAddresses(api::Node& root, const std::vector<std::string>& services);
 
 }  // namespace konsul::mesh

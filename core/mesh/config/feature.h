@@ -23,7 +23,7 @@ void AddRuntimes(api::Runtimes& runtimes);
 inline constexpr state::Trigger kNamespaceEntries = {state::Table::kNamespaces, &DeleteEntriesOf};
 
 struct Feature : api::Feature {
-  using Commands = std::tuple<Write, AssignAddresses>;
+  using Commands = std::tuple<Write, AssignAddresses, ReleaseAddresses>;
   using Records = std::tuple<Entry, VirtualAddress>;
   static constexpr std::array kEndpoints = {&ConfigEndpoints, &ChainEndpoints, &GatewayEndpoints,
                                             &InstanceEndpoints};

@@ -178,7 +178,8 @@ api::Answer ReadAddress(api::Call& call) {
   }
   if (addresses.empty())
     return absl::FailedPreconditionError(
-        "All virtual addresses are in use; declare an upstream with a local port instead");
+        "All virtual addresses are in use, or all of this namespace or peer; declare an upstream "
+        "with a local port instead");
   return mesh::ValueReply(call.request, json::object{{"VirtualIPs", addresses}});
 }
 

@@ -22,6 +22,7 @@
 #include "core/state/meta.h"
 #include "core/state/rows.h"
 #include "core/state/scope.h"
+#include "core/state/table_info.h"
 #include "core/tenancy/quota/feature.h"
 #include "core/tenancy/quota/report.h"
 #include "core/tenancy/tenant/namespace.h"
@@ -59,7 +60,10 @@ api::Metering::Item KeyItem(uint64_t scope, absl::string_view key, bool prefix) 
 uint64_t BytesOfDefault(const state::ReadTxn& tables) {
   const std::string own = absl::StrCat(absl::string_view("\0", 1), kOwnService);
   state::Usage usage;
-  for (const Table table : state::Usage::kCounted) {
+  const uint64_t level = state::LevelOf(tables);
+  for (const state::TableInfo& info : state::kTables) {
+    const Table table = info.table;
+    if (!state::Usage::Counts(table, level)) continue;
     tables.Scan(table, "", [&](absl::string_view key, absl::string_view value) {
       if (table != Table::kServices || !absl::EndsWith(key, own)) usage.Count(table, key, value, 1);
       return true;
