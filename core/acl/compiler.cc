@@ -1,6 +1,7 @@
 // From Grants to the identity for each namespace (docs/reference/acl-rules.md#namespaces).
 #include <algorithm>
 #include <cstddef>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -243,13 +244,18 @@ absl::StatusOr<std::shared_ptr<const api::Identity>> TokenIdentity::In(
   return Pointer(token, token->others_.emplace_back(name_space, std::move(identity)).second.get());
 }
 
-absl::StatusOr<Rights> Compiler::Parse(const Grants& grants) {
+absl::StatusOr<Rights> Compiler::Parse(const Grants& grants, const Rights* previous, Pace pace) {
   constexpr size_t kOverhead = 4096;  // of parsed rules, and of each block
+  std::map<std::string, std::shared_ptr<Parsed>> reusable;
+  for (size_t i = 0; previous != nullptr && i < previous->parts.size(); ++i)
+    reusable.emplace(previous->parts[i].parsed->digest, previous->parts[i].parsed);
   Rights rights{.parts = {}, .default_deny = grants.default_deny};
   rights.parts.reserve(grants.sources.size());
   for (const auto& [label, text, name_space, confined, expires] : grants.sources) {
+    KONSUL_RETURN_IF_ERROR(pace(text.size()));
     const std::string digest = Sha256Of(text);
-    if (const auto* known = parsed_.Find(digest)) {
+    const auto* known = reusable.contains(digest) ? &reusable[digest] : parsed_.Find(digest);
+    if (known != nullptr) {
       rights.parts.push_back({label, name_space, confined, *known});
       continue;
     }
@@ -261,6 +267,7 @@ absl::StatusOr<Rights> Compiler::Parse(const Grants& grants) {
     const size_t weight = kOverhead * (1 + rules->blocks.size()) + text.size();
     const auto parsed =
         std::make_shared<Parsed>(Parsed{digest, std::make_shared<const Rules>(*std::move(rules))});
+    if (confined) parsed->confined = Confined(*parsed->whole);  // here, where it is paced
     rights.parts.push_back({label, name_space, confined, parsed});
     parsed_.Put(digest, parsed, weight);
   }
@@ -275,8 +282,10 @@ absl::Status Compiler::Compile(const Grants& grants, api::Identity& identity,
   return absl::OkStatus();
 }
 
-absl::Status Compiler::Compile(const Grants& grants, TokenIdentity& identity) {
-  KONSUL_ASSIGN_OR_RETURN(Rights rights, Parse(grants));
+absl::Status Compiler::Compile(const Grants& grants, TokenIdentity& identity,
+                               const TokenIdentity* previous, Pace pace) {
+  KONSUL_ASSIGN_OR_RETURN(
+      Rights rights, Parse(grants, previous == nullptr ? nullptr : previous->rights_.get(), pace));
   Identify(grants, rights, identity);
   identity.rights_ = std::make_shared<const Rights>(std::move(rights));
   return absl::OkStatus();

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "core/acl/policy/rules.h"
 #include "core/acl/records.h"
 #include "core/api/caller.h"
@@ -84,7 +85,7 @@ class TokenIdentity : public api::Identity {
 // The same whether or not the namespace exists.
 absl::Status NoPermissionsIn(absl::string_view accessor, absl::string_view name_space);
 
-// Parses each distinct policy once, however many tokens have it. Never suspends.
+// Parses each distinct policy once, however many tokens have it. Only `pace` suspends.
 class Compiler {
  public:
   static constexpr size_t kCacheBytes = 32 << 20;  // of rule text
@@ -92,14 +93,21 @@ class Compiler {
   // Fails closed: a denial if a stored policy cannot be parsed.
   absl::Status Compile(const Grants& grants, api::Identity& identity,
                        absl::string_view name_space = api::kDefaultNamespace);
-  absl::Status Compile(const Grants& grants, TokenIdentity& identity);
+  // Gets the size of each text before it is worked on, and may suspend.
+  using Pace = absl::FunctionRef<absl::Status(size_t)>;
+  // Reuses the parsed rules of `previous`, which may not fit the cache. Also returns the errors of
+  // `pace`.
+  absl::Status Compile(const Grants& grants, TokenIdentity& identity,
+                       const TokenIdentity* previous = nullptr, Pace pace = &Unpaced);
+  static absl::Status Unpaced(size_t) { return absl::OkStatus(); }
   // Leaves only the rules for the default namespace, without blocks, for an older client agent.
   absl::Status Flatten(Grants& grants);
 
   struct Parsed;
 
  private:
-  absl::StatusOr<Rights> Parse(const Grants& grants);
+  absl::StatusOr<Rights> Parse(const Grants& grants, const Rights* previous = nullptr,
+                               Pace pace = &Unpaced);
 
   Lru<std::shared_ptr<Parsed>> parsed_{kCacheBytes};
 };

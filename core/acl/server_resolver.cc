@@ -10,16 +10,52 @@
 #include "core/acl/runtime.h"
 #include "core/api/execute.h"
 #include "core/api/federation.h"
+#include "core/api/long_reads.h"
+#include "core/base/hash.h"
 #include "core/base/mutation.h"
+#include "core/fiber/mutex.h"
 #include "core/state/meta.h"
 
 namespace konsul::acl {
 namespace {
 
+// Finds no more rows once it has read more than can be compiled in one time slice.
+struct ShortRead final : state::ReadTxn {
+  explicit ShortRead(std::unique_ptr<state::ReadTxn> tables_in) : tables(std::move(tables_in)) {}
+
+  bool exceeded() const { return bytes > (64 << 10); }
+  std::optional<absl::string_view> Get(state::Table table, absl::string_view key) const override {
+    const std::optional<absl::string_view> value = tables->Get(table, key);
+    bytes += value.value_or("").size();
+    return exceeded() ? std::nullopt : value;
+  }
+  void Scan(state::Table table, absl::string_view from,
+            const std::function<bool(absl::string_view, absl::string_view)>& visit) const override {
+    tables->Scan(table, from, visit);
+  }
+
+  std::unique_ptr<state::ReadTxn> tables;
+  mutable size_t bytes = 0;
+};
+
+Hash128 DigestOf(const state::ReadTxn& txn, const state::WatchSet::Item& rows) {
+  RollingHash digest;
+  txn.ScanPrefix(rows.table, rows.key, [&](absl::string_view key, absl::string_view value) {
+    if (!rows.prefix && key != rows.key) return false;
+    digest.Add(key);
+    digest.Add(value);
+    return true;
+  });
+  return digest.value();
+}
+
 class ServerResolver final : public Resolver {
  public:
   ServerResolver(api::Node& node, state::WatchIndex& watches)
-      : Resolver(node), watches_(watches), went_down_(node.env.scheduler) {}
+      : Resolver(node),
+        watches_(watches),
+        went_down_(node.env.scheduler),
+        large_(node.env.scheduler) {}
 
   void Run() override {
     const Duration interval = std::min<Duration>(1s, node_.options.acl.token_ttl / 4);
@@ -157,20 +193,59 @@ class ServerResolver final : public Resolver {
     return missing && node_.replication->CatchUp() ? FindLocally(secret) : found;
   }
 
+  // Suspends only for a token with many rules.
   Resolved FindLocally(absl::string_view secret) {
-    if (const auto* known = cache_.Find(secret); known != nullptr && (*known)->IsCurrent()) {
-      ++stats.hits;
-      return *known;
-    }
-    ++stats.misses;
-    cache_.Erase(secret);
-    const std::unique_ptr<state::ReadTxn> txn = node_.store.Read();
-    KONSUL_ASSIGN_OR_RETURN(const Token token, FindBySecret(node_, *txn, secret));
+    if (auto current = FindCurrent(secret)) return current;
     const auto entry = std::make_shared<Entry>(*this);
-    KONSUL_ASSIGN_OR_RETURN(const Grants grants, GrantsOf(node_, *txn, token, entry->rows));
-    KONSUL_RETURN_IF_ERROR(compiler.Compile(grants, *entry));
-    entry->expires = std::min(grants.expires, grants.NextChange());
-    watches_.Add(entry->rows, entry->outdated, entry->watches);
+    ShortRead txn(node_.store.Read());
+    const absl::StatusOr<Grants> grants = ReadGrants(txn, secret, *entry);
+    txn.tables.reset();
+    if (txn.exceeded()) return FindLarge(secret);
+    return Cache(secret, entry, grants, &Compiler::Unpaced);
+  }
+
+  // Such tokens take turns, to bound the memory.
+  Resolved FindLarge(absl::string_view secret) {
+    KONSUL_RETURN_IF_ERROR(large_.Lock());
+    const fiber::MutexLock lock(large_);
+    if (auto current = FindCurrent(secret)) return current;
+    const auto entry = std::make_shared<Entry>(*this);
+    const api::FrozenTables tables(node_.long_reads, node_.store);
+    const absl::StatusOr<Grants> grants = ReadGrants(tables, secret, *entry);
+    // The watches do not know of changes while the rows were read.
+    for (const state::WatchSet::Item& row : entry->rows.items()) {
+      const Hash128 then = DigestOf(tables, row);
+      if (DigestOf(*node_.store.Read(), row) != then) entry->outdated.Wake();
+    }
+    KONSUL_RETURN_IF_ERROR(tables.status());
+    return Cache(secret, entry, grants, [&](size_t bytes) { return node_.long_reads.Work(bytes); });
+  }
+
+  std::shared_ptr<const Entry> FindCurrent(absl::string_view secret) {
+    const auto* known = cache_.Find(secret);
+    if (known == nullptr || !(*known)->IsCurrent()) return nullptr;
+    ++stats.hits;
+    return *known;
+  }
+
+  // Watches the rows from its return on.
+  absl::StatusOr<Grants> ReadGrants(const state::ReadTxn& txn, absl::string_view secret,
+                                    Entry& entry) {
+    KONSUL_ASSIGN_OR_RETURN(const Token token, FindBySecret(node_, txn, secret));
+    KONSUL_ASSIGN_OR_RETURN(Grants grants, GrantsOf(node_, txn, token, entry.rows));
+    watches_.Add(entry.rows, entry.outdated, entry.watches);
+    return grants;
+  }
+
+  Resolved Cache(absl::string_view secret, const std::shared_ptr<Entry>& entry,
+                 const absl::StatusOr<Grants>& grants, Compiler::Pace pace) {
+    ++stats.misses;
+    const auto* known = cache_.Find(secret);
+    const std::shared_ptr<const Entry> previous = known == nullptr ? nullptr : *known;
+    cache_.Erase(secret);
+    KONSUL_RETURN_IF_ERROR(grants.status());
+    KONSUL_RETURN_IF_ERROR(compiler.Compile(*grants, *entry, previous.get(), pace));
+    entry->expires = std::min(grants->expires, grants->NextChange());
     cache_.Put(secret, entry);
     return entry;
   }
@@ -183,6 +258,7 @@ class ServerResolver final : public Resolver {
 
   state::WatchIndex& watches_;
   fiber::WaitList went_down_;
+  fiber::Mutex large_;
   Instant confirmed_ = Instant::Past();  // the tables have every change acknowledged before
   bool failing_ = false;                 // the last background confirmation
   std::optional<Initialized> initialized_;

@@ -9,6 +9,7 @@
 #include "core/alert/store/feature.h"
 #include "core/anomaly/store/runs.h"
 #include "core/api/execute.h"
+#include "core/api/metering.h"
 #include "core/api/optional.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
@@ -20,6 +21,7 @@
 #include "core/state/keys.h"
 #include "core/state/rows.h"
 #include "core/state/scope.h"
+#include "core/telemetry/service_health.h"
 #include "core/tenancy/tenant/namespace.h"
 
 namespace konsul::alert {
@@ -34,9 +36,14 @@ constexpr double kSecondsPerDay = 86'400;
 // violation.
 constexpr size_t kMatchWork = 8, kViolationWork = 256;
 
+// Without those of each namespace and service, which are many.
 std::vector<api::Reading> ReadingsOf(const api::Node& node) {
   std::vector<api::Reading> readings;
-  for (api::MetricSource* source : node.metrics) source->AppendMetrics(readings);
+  for (api::MetricSource* source : node.metrics) {
+    const bool is_large = source == node.Find<telemetry::ServiceHealth>() ||
+                          dynamic_cast<api::Metering*>(source) != nullptr;
+    if (!is_large) source->AppendMetrics(readings);
+  }
   return readings;
 }
 

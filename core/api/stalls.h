@@ -1,4 +1,4 @@
-// Makes long time slices visible, as metrics and in the log (docs/operations/monitoring.md#stalls).
+// Makes long time slices visible, as metrics and in the log (docs/operations/features.md#stalls).
 // A runtime of every agent's root node. Nothing suspends or fails.
 #ifndef KONSUL_CORE_API_STALLS_H_
 #define KONSUL_CORE_API_STALLS_H_

@@ -316,11 +316,12 @@ Answer Monitor(Call& call) {
 
 Answer AgentMetrics(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const std::vector<Metric> metrics, Metrics(call.node));
+  const auto pace = [&] { call.node.long_reads.Work(0).IgnoreError(); };
   if (call.request.Query("format") == "prometheus") {
     const bool as_consul = call.node.options.prometheus_retention_time > 0s;
     Response response;
     response.headers.Set("Content-Type", "text/plain; version=0.0.4; charset=utf-8");
-    response.body = PrometheusText(metrics);
+    response.body = PrometheusText(metrics, pace);
     if (!as_consul) return response;
     std::vector<Metric> translated = ConsulMetrics(metrics, call.node);
     for (Metric& each : translated) std::ranges::replace(each.name, '.', '_');
@@ -328,7 +329,7 @@ Answer AgentMetrics(Call& call) {
     return response;
   }
   return api::JsonReply(call.request, [&](JsonWriter& json) {
-    WriteConsulMetrics(metrics, call.node.env.clock.WallNow(), json);
+    WriteConsulMetrics(metrics, call.node.env.clock.WallNow(), json, pace);
   });
 }
 

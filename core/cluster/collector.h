@@ -1,4 +1,4 @@
-// Gathers the metrics of one request, in order. Nothing suspends.
+// Gathers the metrics of one request, in order. Only AppendReadings suspends.
 #ifndef KONSUL_CORE_CLUSTER_COLLECTOR_H_
 #define KONSUL_CORE_CLUSTER_COLLECTOR_H_
 
@@ -7,6 +7,7 @@
 
 #include "absl/strings/match.h"
 #include "core/api/node.h"
+#include "core/base/status.h"
 #include "core/cluster/metrics.h"
 
 namespace konsul::cluster {
@@ -28,9 +29,16 @@ class Collector {
     Add(std::move(name), std::move(help), MetricType::kCounter, {{.value = value}});
   }
   // Those of Node::metrics. Consecutive readings with one name become one metric.
-  void AppendReadings(const api::Node& node) {
-    std::vector<api::Reading> readings;
-    for (api::MetricSource* source : node.metrics) source->AppendMetrics(readings);
+  absl::Status AppendReadings(const api::Node& node) {
+    for (size_t i = 0; i < node.metrics.size(); ++i) {
+      std::vector<api::Reading> readings;
+      node.metrics[i]->AppendMetrics(readings);
+      Append(readings);
+      KONSUL_RETURN_IF_ERROR(node.long_reads.Work(api::LongReads::kRowBytes * readings.size()));
+    }
+    return absl::OkStatus();
+  }
+  void Append(std::vector<api::Reading>& readings) {
     for (api::Reading& each : readings) {
       if (metrics_.empty() || metrics_.back().name != each.name) {
         const bool counter = each.counter || absl::EndsWith(each.name, "_total");

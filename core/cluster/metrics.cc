@@ -351,7 +351,7 @@ absl::StatusOr<std::vector<Metric>> Metrics(api::Node& node) {
     out.Gauge("konsul_agent_refused_namespaces", "Namespaces that refuse local services.",
               static_cast<double>(node.agent->CountRefusing()));
   }
-  out.AppendReadings(node.root);
+  KONSUL_RETURN_IF_ERROR(out.AppendReadings(node.root));
   AddAnswers(node, out);
   return out.Take();
 }

@@ -80,13 +80,15 @@ void WriteSummary(const Sample& sample, record::JsonWriter& json) {
 }
 
 void WriteAll(absl::string_view key, const std::vector<Metric>& metrics, MetricType type,
-              void (*write)(const Sample&, record::JsonWriter&), record::JsonWriter& json) {
+              void (*write)(const Sample&, record::JsonWriter&), record::JsonWriter& json,
+              absl::FunctionRef<void()> pace) {
   json.Key(key);
   json.BeginArray();
   for (const Metric& metric : metrics) {
     if ((metric.type == MetricType::kHistogram ? MetricType::kSummary : metric.type) != type)
       continue;
     for (const Sample& sample : metric.samples) {
+      pace();
       json.BeginObject();
       json.Add("Name", metric.name);
       write(sample, json);
@@ -99,7 +101,7 @@ void WriteAll(absl::string_view key, const std::vector<Metric>& metrics, MetricT
 
 }  // namespace
 
-std::string PrometheusText(const std::vector<Metric>& metrics) {
+std::string PrometheusText(const std::vector<Metric>& metrics, absl::FunctionRef<void()> pace) {
   std::string out;
   for (const Metric& metric : metrics) {
     if (metric.samples.empty()) continue;
@@ -107,6 +109,7 @@ std::string PrometheusText(const std::vector<Metric>& metrics) {
                     absl::StrReplaceAll(metric.help, {{"\\", "\\\\"}, {"\n", "\\n"}}), "\n# TYPE ",
                     metric.name, " ", TypeName(metric.type), "\n");
     for (const Sample& sample : metric.samples) {
+      pace();
       const std::string labels = LabelText(sample.labels);
       for (const auto& [share, value] : sample.quantiles) {
         Labels with_quantile = sample.labels;
@@ -126,16 +129,16 @@ std::string PrometheusText(const std::vector<Metric>& metrics) {
   return out;
 }
 
-void WriteConsulMetrics(const std::vector<Metric>& metrics, WallTime now,
-                        record::JsonWriter& json) {
+void WriteConsulMetrics(const std::vector<Metric>& metrics, WallTime now, record::JsonWriter& json,
+                        absl::FunctionRef<void()> pace) {
   json.BeginObject();
   json.Add("Timestamp", record::FormatTimestamp(now));
-  WriteAll("Gauges", metrics, MetricType::kGauge, &WriteGauge, json);
+  WriteAll("Gauges", metrics, MetricType::kGauge, &WriteGauge, json, pace);
   json.Key("Points");
   json.BeginArray();
   json.EndArray();
-  WriteAll("Counters", metrics, MetricType::kCounter, &WriteCounter, json);
-  WriteAll("Samples", metrics, MetricType::kSummary, &WriteSummary, json);
+  WriteAll("Counters", metrics, MetricType::kCounter, &WriteCounter, json, pace);
+  WriteAll("Samples", metrics, MetricType::kSummary, &WriteSummary, json, pace);
   json.EndObject();
 }
 

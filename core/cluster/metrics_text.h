@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "core/base/time.h"
 #include "core/cluster/metrics.h"
 #include "core/record/json_writer.h"
@@ -13,11 +14,15 @@ namespace konsul::cluster {
 
 // Prometheus' text format 0.0.4
 // (https://prometheus.io/docs/instrumenting/exposition_formats/#text-based-format).
-std::string PrometheusText(const std::vector<Metric>& metrics);
+// Both call `pace` before each sample, where it may suspend.
+std::string PrometheusText(
+    const std::vector<Metric>& metrics, absl::FunctionRef<void()> pace = [] {});
 
 // The shape of Consul's /v1/agent/metrics. What is not measured (Min and Stddev of durations) is
 // left away.
-void WriteConsulMetrics(const std::vector<Metric>& metrics, WallTime now, record::JsonWriter& json);
+void WriteConsulMetrics(
+    const std::vector<Metric>& metrics, WallTime now, record::JsonWriter& json,
+    absl::FunctionRef<void()> pace = [] {});
 
 }  // namespace konsul::cluster
 

@@ -154,7 +154,7 @@ TEST_F(RuntimesTest, ReloadReachesAllAndReturnsTheFirstError) {
 TEST_F(RuntimesTest, MetricsAreCollectedInOrder) {
   Create(server_);
   cluster::Collector collector(Now());
-  collector.AppendReadings(server_);
+  ASSERT_TRUE(collector.AppendReadings(server_).ok());
   const std::vector<cluster::Metric> metrics = collector.Take();
   ASSERT_EQ(metrics.size(), 2u);
   EXPECT_EQ(metrics[0].type, cluster::MetricType::kCounter);

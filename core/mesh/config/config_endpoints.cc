@@ -117,10 +117,15 @@ Answer Put(Call& call) {
   KONSUL_RETURN_IF_ERROR(CheckTenancy(call.request));
   KONSUL_ASSIGN_OR_RETURN(const auto cas, api::ParseNumber(call.request, "cas"));
   KONSUL_ASSIGN_OR_RETURN(const boost::json::value body, record::ParseJson(call.request.body));
+  // Each pass over a large entry takes milliseconds.
+  const auto pace = [&] { return call.node.long_reads.Work(call.request.body.size()); };
+  KONSUL_RETURN_IF_ERROR(pace());
   absl::StatusOr<Entry> entry = ParseEntry(
       body, Origin::kConfig, Name::FromKey(EntryNameIn(call, kServiceIntentions, "*")).space);
   KONSUL_RETURN_IF_ERROR(AsConsul(entry.status()));
+  KONSUL_RETURN_IF_ERROR(pace());
   KONSUL_RETURN_IF_ERROR(AuthorizeWrite(call, *entry));
+  KONSUL_RETURN_IF_ERROR(pace());
   KONSUL_RETURN_IF_ERROR(AsConsul(
       Annotate(CheckCertificate(call, *entry), "inline-certificate " + InQuotes(entry->name))));
   KONSUL_ASSIGN_OR_RETURN(const bool written,

@@ -148,7 +148,9 @@ absl::StatusOr<bool> Check(StoredEntries& before, const Change& change) {
     if (index != *change.cas || (change.remove && present == nullptr)) return false;
   }
   KONSUL_RETURN_IF_ERROR(CheckPermissive(before, entry));
+  KONSUL_RETURN_IF_ERROR(before.Work(entry.body.size()));
   Changed after(before, change);
+  KONSUL_RETURN_IF_ERROR(before.Work(entry.body.size()));
   const absl::Status valid = CheckChains(after, entry.kind, entry.name);
   if (!absl::IsFailedPrecondition(valid)) return valid.ok() ? absl::StatusOr<bool>(true) : valid;
   return Annotate(valid, absl::StrCat(change.remove ? "cannot delete " : "", "config entry ",

@@ -401,8 +401,9 @@ void Meter::AppendMetrics(std::vector<api::Reading>& readings) {
     spent.push_back({.labels = {{"namespace", each.name_space}}, .value = each.spent});
     budgets.push_back({.labels = {{"namespace", each.name_space}}, .value = each.amount});
   }
-  const auto metric = [&](const char* name, const char* help, const std::vector<Reading>& samples) {
-    for (const Reading& each : samples) readings.push_back({name, help, each.labels, each.value});
+  const auto metric = [&](const char* name, const char* help, auto&& samples) {
+    for (Reading& each : samples)
+      readings.push_back({name, help, std::move(each.labels), each.value});
   };
   const auto number = [](uint64_t value) {
     return std::vector<Reading>{{.value = static_cast<double>(value)}};
