@@ -3,6 +3,7 @@ import {
   Card,
   ErrorBoundary,
   ErrorState,
+  FeatureDisabled,
   lazy,
   Modal,
   NoNamespace,
@@ -12,6 +13,7 @@ import {
 } from '../components';
 import { Toasts } from '../components/Toast';
 import {
+  hasFeature,
   href,
   navigate,
   request,
@@ -55,7 +57,16 @@ function CurrentPage() {
       </>
     );
   }
-  const Page = SECTIONS.find(({ id }) => id === route.section)?.Page ?? NotFound;
+  const section = SECTIONS.find(({ id }) => id === route.section);
+  if (section?.feature && !hasFeature(section.feature)) {
+    return (
+      <>
+        <PageHeader title={section.label} />
+        <FeatureDisabled name={section.feature} />
+      </>
+    );
+  }
+  const Page = section?.Page ?? NotFound;
   return (
     <ErrorBoundary resetKey={route}>
       <Page key={JSON.stringify([dc, ns])} />

@@ -5,7 +5,7 @@ import { href, useAgent, useRoute } from '../lib';
 import { useStore } from '../lib/store';
 import { setTheme, themeChoice } from '../lib/theme';
 import mark from './mark.svg';
-import { GROUPS } from './sections';
+import { enabledSections, GROUPS } from './sections';
 import type { Overlay } from './Shortcuts';
 
 const THEMES = [
@@ -38,7 +38,7 @@ export function Navigation({ open }: Props) {
     <>
       <nav class="nav" aria-label="Main">
         {Object.entries(GROUPS).map(([group, sections]) => {
-          const links = sections
+          const links = enabledSections(sections)
             .filter(({ id }) => id !== 'search')
             .map(({ id, label, icon: Icon }) => (
               <a key={id} href={href([id])} aria-current={id === section ? 'page' : undefined}>
@@ -46,7 +46,7 @@ export function Navigation({ open }: Props) {
                 {label}
               </a>
             ));
-          if (!group) return links;
+          if (!group || links.length === 0) return links;
           const current = sections.some(({ id }) => id === section);
           // The key reopens the current group after a navigation.
           return (

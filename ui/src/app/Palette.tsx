@@ -1,8 +1,8 @@
 import { Boxes, Server, TextSearch, type LucideIcon } from 'lucide-preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { Modal, StatusIcon } from '../components';
-import { apiPath, href, navigate, useDebounced, usePaged } from '../lib';
-import { SECTIONS } from './sections';
+import { apiPath, hasFeature, href, navigate, useDebounced, usePaged } from '../lib';
+import { enabledSections } from './sections';
 
 interface Entry {
   label: string;
@@ -24,11 +24,12 @@ function useEntries(q: string): Entry[] {
     '/v1/browse/services?fold-sidecars',
     q,
   );
-  const labelled = useMatches<{ Name: string }>('/v1/portal/services', q).filter(
+  const portalQuery = hasFeature('portal') ? q : '';
+  const labelled = useMatches<{ Name: string }>('/v1/portal/services', portalQuery).filter(
     ({ Name }) => !services.some((each) => each.Name === Name),
   );
   const nodes = useMatches<{ Node: string; Status: string }>('/v1/browse/nodes', q);
-  const pages = SECTIONS.filter((s) =>
+  const pages = enabledSections().filter((s) =>
     `${s.label} ${s.id}`.toLowerCase().includes(q.toLowerCase()),
   );
   const search = { label: `Search keys for “${q}”`, kind: 'Key/Value', icon: TextSearch };

@@ -29,6 +29,7 @@ import {
 } from 'lucide-preact';
 import type { ComponentType } from 'preact';
 import { lazy } from '../components/lazy';
+import { hasFeature } from '../lib';
 
 export interface Section {
   /** The URL segment after the datacenter. */
@@ -37,8 +38,20 @@ export interface Section {
   icon: LucideIcon;
   /** The key that opens the section after `g`. */
   key: string;
+  /** The name in `disable_features` that hides the section. */
+  feature?: string;
   Page: ComponentType;
 }
+
+const FEATURES: Record<string, string> = {
+  alerts: 'alerts',
+  anomalies: 'anomalies',
+  capacity: 'anomalies',
+  edge: 'edge',
+  portal: 'portal',
+  remediation: 'remediation',
+  usage: 'metering',
+};
 
 const section = (
   id: string,
@@ -46,7 +59,7 @@ const section = (
   icon: LucideIcon,
   key: string,
   load: () => Promise<{ default: ComponentType }>,
-): Section => ({ id, label, icon, key, Page: lazy(load) });
+): Section => ({ id, label, icon, key, feature: FEATURES[id], Page: lazy(load) });
 
 /** The first group is always visible; one of the others is open at a time. */
 export const GROUPS: Record<string, Section[]> = {
@@ -91,3 +104,5 @@ export const GROUPS: Record<string, Section[]> = {
 };
 
 export const SECTIONS = Object.values(GROUPS).flat();
+
+export const enabledSections = (of = SECTIONS) => of.filter(({ feature }) => hasFeature(feature));

@@ -7,6 +7,7 @@ import {
   History,
   Inbox,
   Lock,
+  PowerOff,
   SearchX,
   ShieldOff,
   TriangleAlert,
@@ -73,6 +74,17 @@ export function NoNamespace() {
       There is no namespace <strong>{currentNs()}</strong> in {currentDc()}. It may have been
       deleted.
     </Empty>
+  );
+}
+
+export function FeatureDisabled({ name }: { name: string }) {
+  return (
+    <div class="card">
+      <Empty icon={PowerOff} title={`The feature "${name}" is disabled`}>
+        To use it, remove it from <code>disable_features</code> on this agent and the servers, and
+        restart them.
+      </Empty>
+    </div>
   );
 }
 

@@ -42,9 +42,14 @@ export class ApiError extends Error {
     );
   }
 
+  /** The route's feature is disabled, which lasts until an agent restarts. */
+  get disabled(): boolean {
+    return this.status === 501;
+  }
+
   /** Whether the same request may succeed later. */
   get transient(): boolean {
-    return this.status === 0 || this.status === 429 || this.status >= 500;
+    return this.status === 0 || this.status === 429 || (this.status >= 500 && !this.disabled);
   }
 }
 

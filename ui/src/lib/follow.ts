@@ -5,7 +5,7 @@ import { socketOpen, startSocket, subscribe, type Frame } from './socket';
 import { Store } from './store';
 
 export interface Snapshot<T> {
-  /** Undefined before the first response and after a 4xx response. */
+  /** Undefined before the first response and after a 4xx or 501 response. */
   data: T | undefined;
   error: ApiError | undefined;
   /** True until the first response or failure. */
@@ -94,7 +94,9 @@ export function follow<T>(
   function awaitChange() {
     cancel();
     if (document.hidden) return;
-    if (mode !== 'live') {
+    if (mode !== 0 && state.error?.disabled) {
+      loadAfter(Math.max(DENIED_POLL_MS, mode === 'live' ? 0 : mode));
+    } else if (mode !== 'live') {
       if (mode > 0) loadAfter(mode);
       else if (state.error?.transient) loadAfter(FALLBACK_POLL_MS);
       else if (state.error?.suspended) loadAfter(DENIED_POLL_MS);

@@ -12,7 +12,7 @@ import {
   subscriptions,
 } from '../test';
 import { FALLBACK_POLL_MS, leaderless } from './follow';
-import { useLive, usePaged, usePolled } from './hooks';
+import { useFetch, useLive, usePaged, usePolled } from './hooks';
 import { navigate } from './router';
 import { setToken } from './session';
 import { SILENCE_TIMEOUT_MS } from './socket';
@@ -160,4 +160,21 @@ it('pages in both directions, skips empty pages and restarts for a new path', as
   await go(() => rerender('/v1/x?q=a'));
   await go(() => rerender('/v1/x'));
   expect(result.current).toMatchObject({ data: [1], page: 1 });
+});
+
+it.each([
+  ['useLive', useLive, 2],
+  ['usePolled', (path: string) => usePolled(path, 2000), 2],
+  ['useFetch', useFetch, 1],
+])('%s clears the data and backs off after a 501 response', async (_, hook, total) => {
+  const { result } = await mount((path) => hook(path));
+  mockApi({ '/v1/x': reply(501, 'Disabled on n1') });
+  requests.length = 0;
+  result.current.refresh();
+  await advance(14_000);
+  expect(result.current).toMatchObject({ data: undefined, stale: false });
+  expect(result.current.error?.message).toBe('Disabled on n1');
+  expect(requests).toHaveLength(1);
+  await advance(2000);
+  expect(requests).toHaveLength(total);
 });

@@ -5,5 +5,13 @@ export * from './download';
 export * from './format';
 export * from './hooks';
 export * from './router';
-export { DEFAULT_NS, openLogin, setToken, useAgent, useToken, type AgentInfo } from './session';
+export {
+  DEFAULT_NS,
+  hasFeature,
+  openLogin,
+  setToken,
+  useAgent,
+  useToken,
+  type AgentInfo,
+} from './session';
 export { cssToken, useTheme } from './theme';

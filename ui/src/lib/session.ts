@@ -10,12 +10,17 @@ export interface AgentInfo {
   ACLsEnabled: boolean;
   DashboardURLTemplates: Record<string, string> | null;
   ChaosResults: boolean;
+  /** Older agents omit this. */
+  DisabledFeatures?: string[];
 }
 
 export const agentInfo = new Store<AgentInfo | undefined>(undefined);
 
 /** The agent that serves the UI. Pages are rendered only after it is known. */
 export const useAgent = () => useStore(agentInfo)!;
+
+/** False if `disable_features` lists the feature. No name stands for a core feature. */
+export const hasFeature = (name = '') => !agentInfo.get()?.DisabledFeatures?.includes(name);
 
 const KEY = 'konsul.token';
 

@@ -23,7 +23,7 @@ export const requestsTo = (path: string, method = 'GET') =>
 
 /**
  * Adds or replaces routes. A key is `/v1/path` or `PUT /v1/path`, and may end in `*`. A value is
- * JSON, a `reply`, or a function of the request that returns either. Other routes respond 501.
+ * JSON, a `reply`, or a function of the request that returns either. Other routes respond 502.
  */
 export function mockApi(handlers: Record<string, Handler>): void {
   for (const [key, handler] of Object.entries(handlers)) {
@@ -57,7 +57,7 @@ export async function fakeFetch(input: string, init: RequestInit = {}): Promise<
   const name = `${method} ${path}`;
   const matches = (key: string) => key.endsWith('*') && name.startsWith(key.slice(0, -1));
   const key = routes.has(name) ? name : [...routes.keys()].filter(matches).at(-1);
-  const handler = key ? routes.get(key) : reply(501, `No mock for ${name}`);
+  const handler = key ? routes.get(key) : reply(502, `No mock for ${name}`);
   const result: unknown = typeof handler === 'function' ? await handler(request) : handler;
   if (result instanceof Response) return result;
   const sent = result instanceof Reply ? result : new Reply(200, JSON.stringify(result));

@@ -1,5 +1,5 @@
 import { Async, Card, RelativeTime, StatusBadge, Table, Tag, type Column } from '../../components';
-import { formatCount, href, useAgent, usePolled } from '../../lib';
+import { formatCount, hasFeature, href, useAgent, usePolled } from '../../lib';
 
 export interface Alert {
   ID: string;
@@ -23,7 +23,9 @@ const rank = (a: Alert) => (a.Silenced ? 2 : 0) + (a.Severity === 'critical' ? 0
 export const byUrgency = (a: Alert, b: Alert) => rank(a) - rank(b);
 
 const timelineHref = (a: Alert) =>
-  href(['services', a.Service, 'timeline'], undefined, { ns: a.Namespace || undefined });
+  href(['services', a.Service, ...(hasFeature('timeline') ? ['timeline'] : [])], undefined, {
+    ns: a.Namespace || undefined,
+  });
 
 export const ALERT_COLUMNS: Column<Alert>[] = [
   {
@@ -54,6 +56,7 @@ export function FiringAlerts() {
     let text = acls ? 'No alerts that you can read are firing.' : 'No alerts are firing.';
     if (alerts.loading) text = 'Loading alerts…';
     if (alerts.error || alerts.stale) text = 'Alerts are unavailable.';
+    if (alerts.error?.disabled) text = `${alerts.error.message}.`;
     return (
       <p class="muted small" aria-busy={alerts.loading}>
         {text} {all}

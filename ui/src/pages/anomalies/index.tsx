@@ -10,7 +10,15 @@ import {
   StatusIcon,
   type Column,
 } from '../../components';
-import { apiPath, href, usePolled, useQueryParam, useRoute, type Resource } from '../../lib';
+import {
+  apiPath,
+  hasFeature,
+  href,
+  usePolled,
+  useQueryParam,
+  useRoute,
+  type Resource,
+} from '../../lib';
 import {
   historyPath,
   POLL_MS,
@@ -72,12 +80,13 @@ function SeriesPage({ service, anomalies }: { service: string; anomalies: Resour
   const history = usePolled<History>(historyPath(service, metric), POLL_MS);
   const name = `${service} ${metric}`;
   const marks = anomalies.data ?? [];
+  const timeline = href(['services', service, 'timeline']);
   return (
     <>
       <PageHeader
         title={name}
         crumbs={[{ label: 'Anomalies', href: href(['anomalies']) }]}
-        actions={<LinkButton href={href(['services', service, 'timeline'])}>Timeline</LinkButton>}
+        actions={hasFeature('timeline') && <LinkButton href={timeline}>Timeline</LinkButton>}
       />
       <Async resource={history} requires="service:read" notFound={NO_SAMPLES}>
         {(h) => (

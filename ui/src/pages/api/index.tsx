@@ -6,7 +6,7 @@ import './api.css';
 import { Console } from './Console';
 import { indent } from './exchange';
 import { Reference } from './Reference';
-import { groups, OPERATIONS, SPEC, SPEC_JSON, type Operation } from './spec';
+import { enabledOperations, groups, SPEC, SPEC_JSON, type Operation } from './spec';
 import { Method, Text } from './Text';
 
 function Index({ current }: { current: string }) {
@@ -112,13 +112,14 @@ function OperationView({ op }: { op: Operation }) {
 
 export default function ApiExplorer() {
   const [id] = useQueryParam('op');
-  const op = OPERATIONS.find(({ operationId }) => operationId === id);
+  const operations = enabledOperations();
+  const op = operations.find(({ operationId }) => operationId === id);
   const save = () => download('konsul-openapi.json', indent(SPEC_JSON), 'application/json');
   return (
     <>
       <PageHeader
         title="API explorer"
-        description={`Documents ${plural(OPERATIONS.length, 'HTTP operation')}, which you can send to this agent.`}
+        description={`Documents ${plural(operations.length, 'HTTP operation')}, which you can send to this agent.`}
         actions={
           <Button icon={Download} onClick={save}>
             Download OpenAPI

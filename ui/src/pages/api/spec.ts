@@ -1,4 +1,5 @@
 import json from 'virtual:openapi';
+import { hasFeature } from '../../lib';
 
 export interface Schema {
   $ref?: string;
@@ -98,10 +99,25 @@ function operationsOf(path: string): Operation[] {
 
 export const OPERATIONS = Object.keys(SPEC.paths).flatMap(operationsOf);
 
+const FEATURE_PATHS = Object.entries({
+  alerts: /^\/v1\/alert/,
+  anomalies: /^\/v1\/(anomal|capacity)/,
+  edge: /^\/v1\/edge/,
+  eureka: /^\/eureka/,
+  graphql: /^\/graphql/,
+  metering: /^\/v1\/usage/,
+  portal: /^\/v1\/portal/,
+  remediation: /^\/v1\/remediation/,
+  timeline: /^\/v1\/(timeline|config-history)/,
+});
+
+export const enabledOperations = () =>
+  OPERATIONS.filter(({ path }) => hasFeature(FEATURE_PATHS.find(([, re]) => re.test(path))?.[0]));
+
 /** The operations that contain every word of `q`, by tag. */
 export function groups(q: string) {
   const words = q.toLowerCase().split(/\s+/);
-  const found = OPERATIONS.filter(({ method, path, summary, operationId, tags }) => {
+  const found = enabledOperations().filter(({ method, path, summary, operationId, tags }) => {
     const text = [method, path, summary, operationId, ...tags].join(' ').toLowerCase();
     return words.every((word) => text.includes(word));
   });

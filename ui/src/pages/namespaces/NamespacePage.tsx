@@ -18,6 +18,7 @@ import {
   apiPath,
   DEFAULT_NS,
   formatBytes,
+  hasFeature,
   href,
   navigate,
   useAction,
@@ -105,7 +106,7 @@ function Use({ space: { Name: ns, Quota } }: { space: Namespace }) {
     services: 'Services',
     kv: 'Key/Value',
     acls: 'Access control',
-    usage: 'Usage',
+    ...(hasFeature('metering') && { usage: 'Usage' }),
   });
   return (
     <div class="stack">

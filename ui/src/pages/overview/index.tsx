@@ -1,6 +1,6 @@
 import { Boxes, Layers, Server, type LucideIcon } from 'lucide-preact';
 import { PageHeader, Stat } from '../../components';
-import { href, plural, useAgent, useDc, useLive, useToken } from '../../lib';
+import { hasFeature, href, plural, useAgent, useDc, useLive, useToken } from '../../lib';
 import { FiringAlerts } from '../alerts/Firing';
 import { ReadOnlyNotice } from '../federation/ReadOnlyNotice';
 import { Counts } from '../services/parts';
@@ -44,7 +44,7 @@ export default function Overview() {
     <>
       <PageHeader title="Overview" description={headline(summary.data, useDc())} />
       <ReadOnlyNotice />
-      <FiringAlerts />
+      {hasFeature('alerts') && <FiringAlerts />}
       <FailingServices totals={summary.data?.Services} />
       <FailingNodes totals={summary.data?.Nodes} />
       <div class="stats">

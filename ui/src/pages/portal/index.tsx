@@ -19,6 +19,7 @@ import {
 import {
   apiPath,
   formatCount,
+  hasFeature,
   href,
   lowerAscii,
   usePaged,
@@ -146,18 +147,20 @@ function Teams() {
 
 function TeamView({ owner }: { owner: string }) {
   const services = useProfiles(owner || true);
-  const alerts = usePolled<Alert[]>('/v1/alerts', POLL_MS);
+  const alerts = usePolled<Alert[]>(hasFeature('alerts') ? '/v1/alerts' : null, POLL_MS);
   const failed = services.data?.flatMap(({ Name, Failed }) => Failed.map((f) => ({ Name, ...f })));
   const isOwn = (a: Alert) => a.Service && lowerAscii(a.Owner ?? '') === lowerAscii(owner);
   return (
     <>
-      <List
-        title="Firing alerts"
-        of={alerts}
-        select={(rows) => rows.filter(isOwn).sort(byUrgency)}
-        columns={ALERT_COLUMNS}
-        rowKey={(a) => a.ID}
-      />
+      {hasFeature('alerts') && (
+        <List
+          title="Firing alerts"
+          of={alerts}
+          select={(rows) => rows.filter(isOwn).sort(byUrgency)}
+          columns={ALERT_COLUMNS}
+          rowKey={(a) => a.ID}
+        />
+      )}
       <List title="Services" of={services} columns={COLUMNS} rowKey={(p) => p.Name} />
       <List
         title="Failed rules"

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { Select, StatusBadge, type Column } from '../../components';
-import { apiPath, href, useFetch, usePolled, useQueryParam } from '../../lib';
+import { apiPath, hasFeature, href, useFetch, usePolled, useQueryParam } from '../../lib';
 
 const LINKS = [
   ['Repository', 'Repository'],
@@ -25,7 +25,9 @@ const BUILT_IN = 'production';
 
 export const useProfile = (name: string, scorecard?: string) =>
   usePolled<Profile>(
-    apiPath(`/v1/portal/service/${encodeURIComponent(name)}`, { scorecard }),
+    hasFeature('portal')
+      ? apiPath(`/v1/portal/service/${encodeURIComponent(name)}`, { scorecard })
+      : null,
     POLL_MS,
   );
 

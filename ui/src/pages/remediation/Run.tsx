@@ -11,7 +11,7 @@ import {
   type Column,
   type Tone,
 } from '../../components';
-import { api, href, useAction, usePolled } from '../../lib';
+import { api, hasFeature, href, useAction, usePolled } from '../../lib';
 
 export type Step = { Action: string; For?: string; Destination?: string; Weight?: number };
 type RunEvent = Record<'Status' | 'Message' | 'Time', string> & { Step: number };
@@ -47,10 +47,13 @@ export const stepsText = (steps: Step[] | null) =>
     )
     .join(', ');
 
+const serviceHref = (run: Run) =>
+  href(['services', run.Service, ...(hasFeature('timeline') ? ['timeline'] : [])]);
+
 export const Plan = ({ run }: { run: Run }) => (
   <KeyValues
     items={[
-      ['Service', <a href={href(['services', run.Service, 'timeline'])}>{run.Service}</a>],
+      ['Service', <a href={serviceHref(run)}>{run.Service}</a>],
       !!run.Policy && ['Policy', run.Policy],
       ['Reason', run.Reason],
       ['Steps', stepsText(run.Steps)],

@@ -4,6 +4,7 @@ import {
   Async,
   Card,
   Empty,
+  FeatureDisabled,
   lazy,
   LinkButton,
   Notice,
@@ -13,7 +14,16 @@ import {
   Tag,
   Tags,
 } from '../../components';
-import { apiPath, formatCount, href, plural, useAgent, useDc, usePaged } from '../../lib';
+import {
+  apiPath,
+  formatCount,
+  hasFeature,
+  href,
+  plural,
+  useAgent,
+  useDc,
+  usePaged,
+} from '../../lib';
 import { ServiceRejections } from '../mesh/Rejections';
 import { Labels, useProfile } from '../portal/profile';
 import { InstanceList } from './InstanceList';
@@ -24,9 +34,10 @@ import { Counts } from './parts';
 const TABS: {
   id: string;
   label: string;
+  feature?: string;
   View: ComponentType<{ service: string; kind?: string }>;
 }[] = [
-  { id: 'about', label: 'About', View: lazy(() => import('../portal/About')) },
+  { id: 'about', label: 'About', feature: 'portal', View: lazy(() => import('../portal/About')) },
   { id: 'intentions', label: 'Intentions', View: lazy(() => import('./Intentions')) },
   { id: 'upstreams', label: 'Upstreams', View: lazy(() => import('./Upstreams')) },
   { id: 'routing', label: 'Routing', View: lazy(() => import('./Routing')) },
@@ -35,7 +46,12 @@ const TABS: {
     label: 'Dependencies',
     View: lazy(() => import('../dependencies/Dependencies')),
   },
-  { id: 'timeline', label: 'Timeline', View: lazy(() => import('./Timeline')) },
+  {
+    id: 'timeline',
+    label: 'Timeline',
+    feature: 'timeline',
+    View: lazy(() => import('./Timeline')),
+  },
 ];
 
 function Description({ service }: { service: Service }) {
@@ -61,6 +77,7 @@ export function ServicePage({ name, tab }: { name: string; tab?: string }) {
   const profile = useProfile(name).data;
   const primaries = service?.Primaries ?? 0;
   const dashboard = dashboardUrl(useAgent().DashboardURLTemplates?.service, name, useDc());
+  const shown = TABS.filter(({ feature }) => hasFeature(feature));
   const tabs = [
     {
       id: 'instances',
@@ -68,7 +85,7 @@ export function ServicePage({ name, tab }: { name: string; tab?: string }) {
       href: href(['services', name]),
       count: service?.Instances,
     },
-    ...TABS.map(({ id, label }) => ({ id, label, href: href(['services', name, id]) })),
+    ...shown.map(({ id, label }) => ({ id, label, href: href(['services', name, id]) })),
   ].filter(({ id }) => id !== 'about' || profile);
   const current = TABS.find(({ id }) => id === tab);
   const missing = (
@@ -106,7 +123,9 @@ export function ServicePage({ name, tab }: { name: string; tab?: string }) {
       )}
       <ServiceRejections service={name} />
       <Tabs label="Service" current={current?.id ?? 'instances'} tabs={tabs} />
-      {current ? (
+      {current?.feature && !shown.includes(current) ? (
+        <FeatureDisabled name={current.feature} />
+      ) : current ? (
         <current.View service={name} kind={service?.Kind} />
       ) : found.data?.length === 0 ? (
         <Card flush>
