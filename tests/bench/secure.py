@@ -2,7 +2,6 @@
 """Measures the cost of TLS and ACLs on three servers of its own, with default Raft timeouts.
 
   tokens      latency with an uncached token, and the token cache's hit rate
-  handshakes  elections during simultaneous HTTPS handshakes with the leader
   encryption  write throughput with and without encryption at rest; without TLS and ACLs
 
 Needs wrk. Programs come from $KONSUL_BIN; set it to build/release/bin. Data goes to $TMPDIR.
@@ -17,7 +16,6 @@ import os
 import pathlib
 import random
 import re
-import resource
 import selectors
 import shutil
 import socket
@@ -44,11 +42,6 @@ function request()
   return wrk.format("GET", "%(target)s", {["X-Consul-Token"] = string.format("%(secret)s", rank)})
 end
 """
-
-
-def cpu_seconds(*nodes):
-    rows = [pathlib.Path(f"/proc/{node.process.pid}/stat").read_text().split() for node in nodes]
-    return sum(int(row[13]) + int(row[14]) for row in rows) / os.sysconf("SC_CLK_TCK")
 
 
 def run_wrk(url, script, clients, seconds):
@@ -97,9 +90,6 @@ class Site:
     def metrics(self, node):
         with self.client(node) as admin:
             return admin.metrics()
-
-    def elections(self):
-        return int(sum(self.metrics(server)["konsul_raft_elections_total"] for server in self.cluster))
 
     def wrk(self, node, script, clients, seconds):
         file = pathlib.Path(self.directory, "wrk.lua")
@@ -214,19 +204,17 @@ class Handshake:
         return True
 
 
-def storm(site, count):
-    leader = site.leader()
-    clients = [Handshake(site.tls, leader.host) for _ in range(count)]
-    elections, cpu, own_cpu, completed = site.elections(), cpu_seconds(leader), time.process_time(), 0
+def shake_hands(clients, host):
+    """Returns how many handshakes were completed, after closing all connections."""
+    completed = 0
     with selectors.DefaultSelector() as selector, contextlib.ExitStack() as sockets:
         for client in clients:
-            sockets.enter_context(client.socket).connect((leader.host, HTTPS_PORT))
+            sockets.enter_context(client.socket).connect((host, HTTPS_PORT))
             selector.register(client.socket, selectors.EVENT_READ, client)
         begin = time.monotonic()
         for client in clients:
             with contextlib.suppress(OSError):
                 client.flush()
-        sent = time.monotonic() - begin
         while selector.get_map() and time.monotonic() < begin + DEADLINE:
             for key, _ in selector.select(1):
                 with contextlib.suppress(OSError):
@@ -234,22 +222,7 @@ def storm(site, count):
                         continue
                     completed += 1
                 selector.unregister(key.fileobj)
-        took, before_closing = time.monotonic() - begin, site.elections() - elections
-    time.sleep(2)  # Closing the connections is part of the load.
-    return {"completed": completed, "failed": count - completed, "hellos_sent_in_s": round(sent, 3),
-            "seconds": round(took, 2), "leader_cpu_s": round(cpu_seconds(leader) - cpu, 2),
-            "client_cpu_s": round(time.process_time() - own_cpu, 2),
-            "elections_before_closing": before_closing, "elections": site.elections() - elections}
-
-
-def handshakes(stack, options):
-    hard = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-    if hard < 2 * options.handshakes + 2000:
-        sys.exit(f"needs {2 * options.handshakes + 2000} file descriptors: raise ulimit -Hn")
-    resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
-    site = Site(stack)
-    runs = [storm(site, options.handshakes) for _ in range(options.runs)]
-    return {"handshakes": options.handshakes, "runs": runs, "elections": sum(r["elections"] for r in runs)}
+    return completed
 
 
 def puts_per_second(directory, flags, size, options):
@@ -279,17 +252,16 @@ def encryption(stack, options):
 
 
 def main():
-    commands = {command.__name__: command for command in (tokens, handshakes, encryption)}
+    commands = {command.__name__: command for command in (tokens, encryption)}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("command", choices=commands)
     for name, default, text in (("clients", 64, "connections of wrk"), ("runs", 5, "repetitions"),
                                 ("seconds", 5, "duration of a throughput run"),
                                 ("tokens", 100_000, "tokens to create"),
-                                ("window", 30, "seconds over which a hit rate is taken"),
-                                ("handshakes", 5000, "simultaneous handshakes")):
+                                ("window", 30, "seconds over which a hit rate is taken")):
         parser.add_argument(f"--{name}", type=int, default=default, help=f"{text} (default {default})")
     options = parser.parse_args()
-    if options.command != "handshakes" and not shutil.which("wrk"):
+    if not shutil.which("wrk"):
         sys.exit("wrk is not on PATH: apt-get install wrk")
     with contextlib.ExitStack() as stack:
         print(json.dumps(commands[options.command](stack, options), indent=2))

@@ -1,0 +1,94 @@
+"""The servers of one case of limits.py, and the means to fill them."""
+
+import concurrent.futures
+import contextlib
+import dataclasses
+import itertools
+import json
+import socket
+import threading
+import time
+from collections.abc import Iterable, Iterator
+from typing import Any
+
+import dataset
+from deployment import HTTP_PORT, Client, Datacenter, Failed
+
+WRITERS, RETRIES_MAX, TXN_OPERATIONS = 8, 20, 128
+
+
+@dataclasses.dataclass
+class Request:
+    method: str
+    target: str
+    body: Any = None  # bytes, or a value for JSON
+    token: str = ""
+
+    def __post_init__(self) -> None:
+        if self.body is not None and not isinstance(self.body, bytes):
+            self.body = json.dumps(self.body, separators=(",", ":")).encode()
+
+    def head(self) -> bytes:
+        token = f"X-Consul-Token: {self.token}\r\n" if self.token else ""
+        return f"{self.method} {self.target} HTTP/1.1\r\nHost: localhost\r\n{token}\r\n".encode()
+
+    def send(self, client: Client) -> bytes:
+        """Anything but success ends the case, because a refusal would be cheap."""
+        headers = {"Content-Type": "application/json"} | ({"X-Consul-Token": self.token} if self.token else {})
+        for _ in range(RETRIES_MAX):
+            reply = client.request(self.method, self.target, self.body, headers)
+            if reply.status not in (429, 500, 503):
+                break
+            time.sleep(0.2)
+        if reply.status != 200 or reply.body.startswith(b'{"errors"'):
+            raise Failed(f"{self.method} {self.target[:60]}: {reply.status} {reply.body[:200]!r}")
+        return bytes(reply.body)
+
+
+class Site:
+    """All requests go to the leader."""
+
+    def __init__(self, stack: contextlib.ExitStack, datacenter: Datacenter) -> None:
+        self.stack, self.datacenter, self.leader = stack, datacenter, datacenter.leader()
+
+    def client(self) -> contextlib.closing[Client]:
+        with self.datacenter.client(self.leader) as admin:
+            return contextlib.closing(Client(admin.host, None, admin.token))
+
+    def call(self, method: str, target: str, body: Any = None) -> Any:
+        with self.client() as client:
+            return json.loads(Request(method, target, body).send(client) or "null")
+
+    def send(self, requests: Iterable[Request]) -> None:
+        """Concurrently, so in no order."""
+        lock, pending = threading.Lock(), iter(requests)
+
+        def write(_: int) -> None:
+            with self.client() as client:
+                while True:
+                    with lock:
+                        request = next(pending, None)
+                    if request is None:
+                        return
+                    request.send(client)
+
+        with concurrent.futures.ThreadPoolExecutor(WRITERS) as pool:
+            list(pool.map(write, range(WRITERS)))
+
+    def transact(self, operations: Iterator[str], space: str = "default") -> None:
+        batches = iter(lambda: ",".join(itertools.islice(operations, TXN_OPERATIONS)), "")
+        self.send(Request("PUT", f"/v1/txn?ns={space}", f"[{batch}]".encode()) for batch in batches)
+
+    def add_services(self, count: int, space: str = "default") -> None:
+        """Each has one instance, with a passing check."""
+        self.transact(dataset.nodes(100))
+        self.transact(dataset.instances((n % 100, f"s{n}") for n in range(count)), space)
+
+    def hold(self, requests: Iterable[Request]) -> list[socket.socket]:
+        """Sends each request on a connection of its own, which stays open until the case ends."""
+        return [self._open(request) for request in requests]
+
+    def _open(self, request: Request) -> socket.socket:
+        connection = self.stack.enter_context(socket.create_connection((self.leader.host, HTTP_PORT)))
+        connection.sendall(request.head())
+        return connection
