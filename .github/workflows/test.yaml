@@ -9,7 +9,7 @@ permissions: {contents: read}
 jobs:
   quick:
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 90
     strategy:
       matrix: {debian: [12, 13]}
     # Tests create network and mount namespaces.
