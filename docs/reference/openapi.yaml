@@ -3091,7 +3091,7 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [Node, Datacenter, PrimaryDatacenter, Server, Version, ACLsEnabled, DashboardURLTemplates, ChaosResults]
+                required: [Node, Datacenter, PrimaryDatacenter, Server, Version, ACLsEnabled, DashboardURLTemplates, ChaosResults, DisabledFeatures]
                 properties:
                   Node: {type: string}
                   Datacenter: {type: string}
@@ -3101,8 +3101,9 @@ paths:
                   ACLsEnabled: {type: boolean}
                   DashboardURLTemplates: {type: object, description: 'From `ui_config.dashboard_url_templates`.', additionalProperties: {type: string}}
                   ChaosResults: {type: boolean, description: Whether `chaos_results_dir` is set.}
+                  DisabledFeatures: {type: array, items: {type: string}, description: 'The names in `disable_features` of this agent, its server or the leader.'}
               examples:
-                defaults: {value: {Node: n1, Datacenter: dc1, PrimaryDatacenter: dc1, Server: true, Version: '', ACLsEnabled: false, DashboardURLTemplates: {}, ChaosResults: false}}
+                defaults: {value: {Node: n1, Datacenter: dc1, PrimaryDatacenter: dc1, Server: true, Version: '', ACLsEnabled: false, DashboardURLTemplates: {}, ChaosResults: false, DisabledFeatures: []}}
         default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2100, name: defaults, target: /v1/agent/ui, status: 200}

@@ -191,6 +191,33 @@ class Topics(DeviceTest):
         self.dc.delete("shop/a/price")
         self.assertEqual(device.receive(), (topic, b""))
 
+    def test_reported_state_counts_against_the_byte_quota(self):
+        self.cli("namespace create team -quota-bytes=3000")
+        for line in ("edge set shop -heartbeat=1s", "device type set lamp", "device set shop.a -type=lamp"):
+            self.cli(f"{line} -namespace=team")
+        self.tokens["a"] = self.cli("device token shop.a -namespace=team")
+        self.edge.start(self.token("-namespace=team")).wait_for(Synced=True)
+        self.wait_for("node/shop?ns=team", Online=True)
+        reported, small, large = "$konsul/device/a/reported", {"a": "x"}, {"a": "x" * 5000}
+        self.publish(reported, json.dumps(small))
+        self.wait_for("device/shop.a?ns=team", Reported=small)
+        self.publish(reported, json.dumps(large))
+        wait_until("the error", lambda: "Quota exceeded" in self.status("node/shop?ns=team")["Error"])
+        self.connect()
+        self.wait_for("device/shop.a?ns=team", Reported=small, Connected=True)
+        self.cli("namespace update team -quota-bytes=9000")
+        self.wait_for("device/shop.a?ns=team", Reported=large)
+        self.wait_for("node/shop?ns=team", Error="")
+
+    def test_disabling_edge_makes_a_connected_device_critical(self):
+        self.enroll()
+        self.connect()
+        wait_until("a healthy device", lambda: self.dc.get("/v1/health/service/device-lamp?passing"))
+        self.dc.node.kill()
+        self.dc.node.start(["-disable-feature=edge"])
+        wait_until("no healthy device", lambda: self.dc.get("/v1/health/service/device-lamp?passing") == [])
+        wait_until("the node's error", lambda: "disable_features" in self.edge.status()["Error"])
+
     def test_desired_and_reported_state_cross_an_outage(self):
         self.enroll()
         desired, reported = "$konsul/device/a/desired", "$konsul/device/a/reported"
