@@ -260,7 +260,7 @@ class Sweeper final : public api::Job {
     mirrored_ = false;
     absl::Status status = Sweep();
     mirrored_ |= !status.ok();
-    if (status.ok()) sweep_at_ = root_.env.After(30s);
+    sweep_at_ = root_.env.After(status.ok() ? 30s : 5s);
     return status;
   }
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <list>
 #include <memory>
 #include <string>
 #include <vector>
@@ -11,6 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/kv/entry.h"
 #include "core/state/command.h"
+#include "core/state/scope.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tests/support/net/api/routes.h"
@@ -308,6 +310,22 @@ TEST_F(LongReadsTest, WhoseTurnDoesNotComeIsToldToTryAgain) {
   EXPECT_EQ(late.status, 429);
   EXPECT_EQ(late.headers.Get("Retry-After"), "1");
   EXPECT_EQ(late.body, "Too many long reads (2) on this server; try again");
+}
+
+TEST_F(LongReadsTest, AnotherNamespaceDoesNotQueueBehindOneThatHasAll) {
+  api::LongReads reads(node_.env, {.most = 16}, node_.replies);
+  state::ScopedStore greedy(node_.store, 1), other(node_.store, 2);
+  std::list<api::FrozenTables> open;
+  const auto read = [&](state::TableStore& store) {
+    group_.Spawn("read", [&] { open.emplace_back(reads, store).BecomeLong().IgnoreError(); });
+    scheduler_.Run(clock_.Now());
+  };
+  for (int i = 0; i < 17; ++i) read(greedy);
+  EXPECT_EQ(reads.open(), 16u);
+  read(other);
+  EXPECT_EQ(reads.open(), 17u);
+  group_.Cancel();
+  scheduler_.Run(clock_.Now());
 }
 
 TEST_F(LongReadsTest, WhoTakesNothingLosesTheListToOthers) {

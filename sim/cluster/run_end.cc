@@ -58,6 +58,14 @@ void AllowSecure(const chaos::Experiment& experiment, size_t servers,
   limits.connections += servers * others;
 }
 
+void AllowLeaderTasks(checkers::ResourceLimits& limits) {
+  for (const char* one : {"supervisor", "alerts", "anomalies", "anomaly-reports",
+                          "certificate-report", "edge", "edge-sweep", "milestones",
+                          "namespace-expiry", "peer-addresses", "receipts", "remediation"}) {
+    limits.fibers[one] = 1;
+  }
+}
+
 checkers::ResourceLimits LimitsOf(const chaos::Experiment& experiment, const Tunables& tunables,
                                   const chaos::Datacenter& dc, size_t servers) {
   const size_t peers = servers - 1;
@@ -78,13 +86,8 @@ checkers::ResourceLimits LimitsOf(const chaos::Experiment& experiment, const Tun
        {"rpc-out", "rpc-in", "rpc-in-writer", "rpc-out-ping", "rpc-out-writer"}) {
     limits.fibers[each] = peers;
   }
-  for (const char* one :
-       {"supervisor", "certificate-report", "anomaly-reports", "edge-sweep", "peer-addresses"}) {
-    limits.fibers[one] = 1;
-  }
-  limits.fibers["stop"] = limits.fibers["receipts"] = 1;
-  limits.fibers["milestones"] = limits.fibers["alerts"] = limits.fibers["namespace-expiry"] = 1;
-  limits.fibers["anomalies"] = limits.fibers["remediation"] = limits.fibers["edge"] = 1;
+  limits.fibers["stop"] = 1;
+  AllowLeaderTasks(limits);
   limits.fibers["http-server"] += experiment.Get("https");
   for (const char* one : {"ca-leaves", "ca-request", "ca-roots"}) limits.fibers[one] = 1;
   for (const char* one : {"grpc-server", "grpc-pings", "xds-reports"}) limits.fibers[one] = 1;

@@ -45,6 +45,18 @@ spec:
     within 10s GET /v1/usage/idle?for=1s
       == /Observed true
 
+    # Uses through a server that does not meter would be listed as idle.
+    var blind $(node followers)
+    stop $(blind)
+    set $(blind) disable_features metering
+    start $(blind)
+    ready
+    on leader
+    sleep 10s
+    GET /v1/usage/idle?for=5s
+      == /Observed false
+    on servers
+
     # A server follows its leader, which would not attend to the feature.
     var first $(node leader)
     stop $(first)

@@ -9,6 +9,7 @@ spec:
   liveness: {require: [leader-per-dc, logs-equal]}
   script: |
     set all feature_level_max 9
+    set all streams.max 16
     for name red | blue | green
       PUT /v1/namespace {"Name":"$(name)"}
     end
@@ -44,6 +45,23 @@ spec:
     DELETE /v1/edge/type/sensor?ns=green
     within 10s GET /v1/namespace/green/usage
       == /Bytes 0
+
+    # Red has all streams of a server. Blue still gets one.
+    on n1
+    repeat 16
+      open red$(i) GET /v1/stream?ns=red
+    end
+    sleep 1s
+    open refused GET /v1/stream?ns=red
+    receive refused
+      < 429 Too many streams
+    open blue GET /v1/stream?ns=blue
+    receive blue
+    repeat 16
+      close red$(i)
+    end
+    close blue
+    on servers
 
     # Red has two minutes of Slack messages, and one that Slack refuses.
     mock POST /slack 200

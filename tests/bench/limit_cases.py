@@ -64,7 +64,8 @@ def add_namespaces(site: Site, services: int) -> None:
 @case("256 rules and 256 silences, 2,000 services that violate them")
 def rules(site: Site) -> Load:
     site.add_services(2000, "first")
-    site.send(put(f"/v1/alert/silence/s{n}?ns=first", {"Duration": "1h", "Service": "x*"}) for n in range(256))
+    silence = {"Duration": "1h", "Service": "x*"}
+    site.send(put(f"/v1/alert/silence/s{n}?ns=first", silence) for n in range(256))
     rule = {"Type": "healthy-instances", "Threshold": 2, "For": "0s", "Description": "x" * 1024}
     site.send(put(f"/v1/alert/rule/r{n}?ns=first", rule) for n in range(256))
     return [get("/v1/alerts?ns=first"), get("/v1/alert/rules?ns=first")]
@@ -204,7 +205,8 @@ def anomalies(site: Site) -> Load:
 def sessions(site: Site) -> Load:
     site.send(put("/v1/session/create?ns=first", {"TTL": "10s"}) for _ in range(10_000))
     ids = [each["ID"] for each in site.call("GET", "/v1/session/list?ns=first")]
-    site.transact((json.dumps({"KV": {"Verb": "lock", "Key": each, "Session": each}}) for each in ids), "first")
+    locks = (json.dumps({"KV": {"Verb": "lock", "Key": each, "Session": each}}) for each in ids)
+    site.transact(locks, "first")
     return [get("/v1/session/list?ns=first")]
 
 
@@ -249,7 +251,8 @@ def policies(site: Site) -> Load:
 def entries(site: Site) -> Load:
     sources = [{"Name": f"s{n}", "Action": "allow"} for n in range(9990)]
     intentions = put("/v1/config", {"Kind": "service-intentions", "Name": "web", "Sources": sources})
-    site.call("PUT", "/v1/config", {"Kind": "proxy-defaults", "Name": "global", "Config": {"protocol": "http"}})
+    defaults = {"Kind": "proxy-defaults", "Name": "global", "Config": {"protocol": "http"}}
+    site.call("PUT", "/v1/config", defaults)
     splits = [{"Weight": 0.1, "Service": f"s{n}"} for n in range(1000)]
     splitter = put("/v1/config", {"Kind": "service-splitter", "Name": "api", "Splits": splits})
     site.send([intentions, splitter])
@@ -274,8 +277,8 @@ def graphql(site: Site) -> Load:
 
 @case("4,096 services on one agent")
 def agent(site: Site) -> Load:
-    site.send(put("/v1/agent/service/register", {"Name": f"s{n}", "Tags": ["x" * 3000], "Check": {"TTL": "1h"}})
-              for n in range(4096))
+    service = {"Tags": ["x" * 3000], "Check": {"TTL": "1h"}}
+    site.send(put("/v1/agent/service/register", service | {"Name": f"s{n}"}) for n in range(4096))
     return [get("/v1/agent/services"), get("/v1/agent/checks"), put("/v1/agent/check/pass/service:s1"),
             put("/v1/agent/check/fail/service:s1")]
 

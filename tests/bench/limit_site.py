@@ -34,7 +34,9 @@ class Request:
 
     def send(self, client: Client) -> bytes:
         """Anything but success ends the case, because a refusal would be cheap."""
-        headers = {"Content-Type": "application/json"} | ({"X-Consul-Token": self.token} if self.token else {})
+        headers = {"Content-Type": "application/json"}
+        if self.token:
+            headers["X-Consul-Token"] = self.token
         for _ in range(RETRIES_MAX):
             reply = client.request(self.method, self.target, self.body, headers)
             if reply.status not in (429, 500, 503):

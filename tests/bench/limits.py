@@ -21,7 +21,7 @@ import report
 from deployment import Client, Datacenter, Failed
 from limit_site import Request, Site
 
-SLICE, ELECTIONS, SLOWDOWN = report.Bound("at most", 10), report.Bound("at most", 0), report.Bound("at most", 3)
+SLICE, ELECTIONS, SLOWDOWN = (report.Bound("at most", limit) for limit in (10, 0, 3))
 CONNECTIONS, PROBE_INTERVAL = 4, 0.005
 PROBED, PLAIN = "/v1/kv/probe?ns=second", "/v1/kv/plain?ns=first"
 
@@ -116,14 +116,15 @@ def measure(options: argparse.Namespace) -> report.Outcome:
             continue
         verdicts += result.verdicts()
         verdict = report.MISSED if report.MISSED in result.verdicts() else report.MET
-        rows.append([f"`{name}`", case.about, f"{result.slice_ms:.1f}, `{result.task}`", str(result.elections),
-                     f"{result.p99_ms:.1f}; {result.plain_p99_ms:.1f}", report.marked(verdict)])
+        rows.append([f"`{name}`", case.about, f"{result.slice_ms:.1f}, `{result.task}`",
+                     str(result.elections), f"{result.p99_ms:.1f}; {result.plain_p99_ms:.1f}", report.marked(verdict)])
     head = ["Case", "Limits", "Longest slice, CPU ms", "Elections", "p99, ms; with plain reads", "Verdict"]
     return report.Outcome([report.table(head, rows, options.markdown)], results, verdicts)
 
 
 def main(arguments: list[str]) -> int:
     parser = report.parser_for("limits", __doc__)
-    parser.add_argument("--case", action="append", choices=list(limit_cases.CASES), help="may be repeated (default: all)")
-    parser.add_argument("--seconds", type=report.positive, default=12, help="of each case's load (default 12)")
+    parser.add_argument("--case", action="append", choices=list(limit_cases.CASES),
+                        help="may be repeated (default: all)")
+    parser.add_argument("--seconds", type=report.positive, default=12, help="of each load (default 12)")
     return report.conclude(measure, parser.parse_args(arguments))

@@ -63,7 +63,7 @@ class Acls(AclTest):
         self.assertEqual([user.status("PUT", f"/v1/kv/{key}") for key in "ab"], [403, 200])
 
         accessor = "00000000-DEAD-BEEF-0000-000000000000"
-        wait_until("the level", lambda: "konsul_feature_level 9" in self.root.request(
+        wait_until("the level", lambda: "konsul_feature_level 10" in self.root.request(
             "GET", "/v1/agent/metrics?format=prometheus").body.decode())
         token = self.root.put("/v1/acl/token?ns=default", {"AccessorID": accessor})
         self.assertEqual((token["AccessorID"], token["Namespace"]), (accessor, "default"))

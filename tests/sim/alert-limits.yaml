@@ -52,7 +52,32 @@ spec:
     end
     GET /v1/alerts?ns=*&all
       len . 10000
-      !~ . "team"
+    # The default namespace has evicted only its own.
+    GET /v1/alerts?ns=team&all
+      len . 1000
+
+    # While other namespaces use up the alerts, one more still gets 32.
+    repeat 5
+      PUT /v1/namespace {"Name":"full$(i)"}
+      var full full$(i)
+      repeat 25
+        PUT $(a)/rule/r$(i)?ns=$(full) {"Type":"healthy-instances","Threshold":2,"For":"0s"}
+      end
+    end
+    define services
+      PUT /v1/catalog/register {"Node":"h","Address":"192.0.2.1"}
+      PUT /v1/txn?ns=$(1) [$(times $(2) | {"Service":{"Verb":"set","Node":"h","Service":{"Service":"s#"}}} | ,)]
+    end
+    services default | 50
+    repeat 5
+      services full$(i) | 40
+    end
+    within 1m GET /v1/agent/metrics?format=prometheus
+      ~ . konsul_alerts_firing 10000\n
+    services team | 1
+    within 1m GET /v1/alerts?ns=team
+      len . 32
+    PUT /v1/catalog/deregister {"Node":"h"}
 
     # Revisions are shown for 30 days, also if no later one evicts them.
     repeat 30
