@@ -125,7 +125,10 @@ class QuotaWorkload final : public Workload {
         context_.Request(writes ? "PUT" : "GET", "/v1/kv/k?ns=" + name));
     if (!response) return;
     if (response->status == 403) {
-      --sent;
+      // An agent repeats a read whose response was lost, and that one may have been served.
+      const bool may_have_been_served =
+          !writes && (!suspended || context_.restores.Since(space.created));
+      if (!may_have_been_served) --sent;
       refused_ += absl::StrContains(response->body, "suspended") ? 1 : 0;
     } else if (suspended && !context_.restores.Since(space.created) &&
                (response->status == 200 || response->status == 404)) {
