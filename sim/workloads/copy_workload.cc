@@ -116,6 +116,9 @@ class CopyWorkload final : public Workload {
   }
 
   void NoteOtherHarm(const Original& original) {
+    // The rotation workload can make agents miss a CA, by waiting only 200 ms for them.
+    if (!original.server && context_.Now() < context_.disturbed_until)
+      oracle_.OnHarm(original.node.name, context_.Now());
     if (original.datacenter != 0) return;
     if (original.server && context_.servers_changed >= 0s) {
       oracle_.OnHarm(original.node.name, context_.servers_changed);
