@@ -10,9 +10,9 @@ namespace konsul::checkers {
 void ActingHolders::OnActs(const std::string& client, const Holder& holder, Duration now) {
   const bool begins = acting_.try_emplace(client, Tenure{holder, now}).second;
   OnRenewed(client, holder.requested);
+  taken_[holder.resource] = now;
   if (!begins) return;
   ++tenures_;
-  taken_[holder.resource] = now;
   std::vector<std::string> counted;
   for (const auto& [name, tenure] : acting_) {
     if (tenure.holder.resource != holder.resource || IsExcused(tenure)) continue;

@@ -54,7 +54,7 @@ class ActingHolders {
     excused_[node] = std::max(excused_[node], until);
   }
 
-  // Whether a client began to act as its holder at `time` or later.
+  // Whether a client acquired it, or confirmed that it holds it, at `time` or later.
   bool TakenSince(const std::string& resource, Duration time) const;
   uint64_t tenures() const { return tenures_; }
 
