@@ -117,7 +117,8 @@ def measure(options: argparse.Namespace) -> report.Outcome:
         verdicts += result.verdicts()
         verdict = report.MISSED if report.MISSED in result.verdicts() else report.MET
         rows.append([f"`{name}`", case.about, f"{result.slice_ms:.1f}, `{result.task}`",
-                     str(result.elections), f"{result.p99_ms:.1f}; {result.plain_p99_ms:.1f}", report.marked(verdict)])
+                     str(result.elections), f"{result.p99_ms:.1f}; {result.plain_p99_ms:.1f}",
+                     report.marked(verdict)])
     head = ["Case", "Limits", "Longest slice, CPU ms", "Elections", "p99, ms; with plain reads", "Verdict"]
     return report.Outcome([report.table(head, rows, options.markdown)], results, verdicts)
 
