@@ -151,7 +151,11 @@ absl::Status RunAgent(const env::Env& env, const Options& given) {
       options.enrollment->refused(request, *response);
     return response;
   };
-  forward::Cache cache(env, ask,
+  const auto refresh = [&](const http::Request& request, size_t body_max, Instant deadline) {
+    const forward::ServerLink::Haste haste = link.HasteFor(request);
+    return ask(request, body_max, deadline);
+  };
+  forward::Cache cache(env, refresh,
                        [&](const http::Request& request) { return forwarder.Handle(request); },
                        {.serves_unwatched = !options.acl.denies_when_down()});
   api::Runtimes runtimes(node, SettingsOf(node, options, {.ask = ask}));

@@ -40,7 +40,8 @@ class TestServer {
         rpc_(world.env, handler_, [](NodeId) {}),
         listener_(*world.network.Listen(rpc::AddressOf(id))),
         serving_(std::make_unique<fiber::Group>(world.scheduler)) {
-    rpc_.ServeAgents(1000, [this](const server::Introduction& agent, env::Stream& stream) {
+    rpc_.ServeAgents(1000, [this, &world](const server::Introduction& agent, env::Stream& stream) {
+      if (mute) return world.env.Sleep(1h);
       return http_.Serve(stream, agent.name);
     });
     serving_->Spawn("serve", [this] { rpc_.Serve(*listener_).IgnoreError(); });
@@ -53,6 +54,8 @@ class TestServer {
   http2::Server& http() { return http_; }
   rpc::FakeHandler& handler() { return handler_; }
   rpc::RpcServer& rpc() { return rpc_; }
+
+  bool mute = false;  // sends nothing to agents after the handshake
 
  private:
   http2::Server http_;
@@ -557,6 +560,36 @@ TEST_F(ForwardTest, AnAgentOfALargePoolStaysLongerAndSpreadsItsReconnect) {
   EXPECT_EQ(Current(), 0u);
   world.RunFor(6s);
   EXPECT_NE(Current(), 0u);
+}
+
+TEST_F(ForwardTest, AWaitingReadOfALargePoolFailsWithinFiveSeconds) {
+  options.members = [] { return size_t{100'000}; };
+  Kill(2);
+  Kill(3);
+  servers[1]->mute = true;
+  StartAgent();
+  servers[1]->rpc().RefuseAgents();
+  const Client& stale = Ask("GET", "/a?index=1&stale");
+  world.RunFor(4s);
+  ASSERT_EQ(Current(), 1u) << "a stale read leaves the timers slow";
+  const Client& waiting = Ask("GET", "/a?index=1");
+  world.RunFor(4900ms);
+  EXPECT_THAT(waiting.answer, HasSubstr("500 No server of the cluster can be reached"));
+  EXPECT_EQ(stale.answer, "");
+}
+
+TEST_F(ForwardTest, AWaitingReadOfALargePoolSurvivesIdleTimeAndTheLossOfAServer) {
+  options.members = [] { return size_t{1'000'000}; };
+  StartAgent();
+  world.RunFor(1min);
+  const Client& waiting = Ask("GET", "/a?index=1");
+  world.RunFor(1min);
+  EXPECT_EQ(rounds, 1);
+  Kill(Current());
+  world.RunFor(1s);
+  EXPECT_NE(Current(), 0u);
+  Open();
+  EXPECT_THAT(waiting.answer, HasSubstr("200 "));
 }
 
 }  // namespace

@@ -119,8 +119,12 @@ absl::Status PassUpload(const env::Env& env, http::BodyReader& from, http2::Call
 class Rest final : public http::BodyStream {
  public:
   Rest(const env::Env& env, std::shared_ptr<ServerLink::Connection> connection,
-       std::unique_ptr<http2::Call> call, bool events)
-      : env_(env), connection_(std::move(connection)), call_(std::move(call)), events_(events) {}
+       std::unique_ptr<http2::Call> call, ServerLink::Haste haste, bool events)
+      : env_(env),
+        connection_(std::move(connection)),
+        call_(std::move(call)),
+        haste_(std::move(haste)),
+        events_(events) {}
   ~Rest() override { wakes.reset(); }
 
   absl::StatusOr<Step> Next(std::string& out) override {
@@ -142,6 +146,7 @@ class Rest final : public http::BodyStream {
   const env::Env env_;
   const std::shared_ptr<ServerLink::Connection> connection_;  // before the call, which needs it
   const std::unique_ptr<http2::Call> call_;
+  const ServerLink::Haste haste_;
   const bool events_;
 };
 
@@ -160,6 +165,7 @@ struct Forwarder::Forwarding : http::Parked {
 
   std::shared_ptr<ServerLink::Connection> connection;  // before the call, which needs it
   std::unique_ptr<http2::Call> call;                   // null: it waits for a server
+  ServerLink::Haste haste;
   Instant began;
   Instant give_up;  // when there has to be a server
   // What `connection` has responded, while the link looks for a better server.
@@ -253,6 +259,7 @@ std::optional<http::Response> Forwarder::Advance(const http::Request& request, F
 }
 
 absl::Status Forwarder::Begin(const http::Request& request, Forwarding& state) {
+  state.haste = link_.HasteFor(request);
   state.connection = link_.current();
   if (state.connection == nullptr) return absl::OkStatus();
   const bool repeated = state.losses > 0 || (state.hurries && MayRepeat(request));
@@ -275,8 +282,8 @@ std::optional<http::Response> Forwarder::AnswerOf(Forwarding& state) const {
   if (call.complete()) {
     call.Take(answer.body);
   } else {
-    answer.stream =
-        std::make_shared<Rest>(env_, std::move(state.connection), std::move(state.call), events);
+    answer.stream = std::make_shared<Rest>(env_, std::move(state.connection), std::move(state.call),
+                                           std::move(state.haste), events);
   }
   return answer;
 }

@@ -6,6 +6,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "core/api/parameters.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
 #include "core/env/backoff.h"
@@ -23,6 +24,7 @@ constexpr Duration kLookTimeout = 2s;
 constexpr size_t kSmallPoolMax = 16'384;
 constexpr Duration kStayPerMember = 10ms;
 constexpr Duration kSpreadPerMember = 50us;
+constexpr Duration kHastySpread = kReconnectTime / 2;
 
 const char* Subsystem(const ServerLink::Options& options) { return options.open ? "wan" : "agent"; }
 
@@ -58,10 +60,36 @@ int64_t ServerLink::LargeSize() const {
   return members > kSmallPoolMax ? static_cast<int64_t>(members) : 0;
 }
 
+ServerLink::Haste ServerLink::HasteFor(const http::Request& request) {
+  const bool is_slow = LargeSize() > 0 || (current_ != nullptr && current_->slowdown > 1);
+  if (!is_slow || request.method != "GET") return nullptr;
+  const absl::StatusOr<api::ReadParameters> read = api::ParseRead(request);
+  if (!read.ok() || read->consistency == server::Consistency::kStale) return nullptr;
+  if (Haste haste = haste_.lock()) return haste;
+  Haste haste = std::make_shared<const Instant>(env_.clock.Now());
+  haste_ = haste;
+  hastened_.WakeAll();
+  return haste;
+}
+
+Instant ServerLink::SilentAt(const Connection& connection) const {
+  const Instant heard = connection.client.heard();
+  const Instant latest = heard + kServerSilence * connection.slowdown;
+  const Haste haste = haste_.lock();
+  return haste ? std::min(latest, std::max(heard, *haste) + kServerSilence) : latest;
+}
+
 void ServerLink::LeaveWhenSilent(const std::shared_ptr<Connection>& connection) {
-  do {
-    if (!env_.scheduler.SleepUntil(connection->client.heard() + Silence()).ok()) return;
-  } while (env_.clock.Now() < connection->client.heard() + Silence());
+  while (env_.clock.Now() < SilentAt(*connection)) {
+    Instant next = SilentAt(*connection);
+    if (connection->slowdown > 1 && !haste_.expired()) {
+      const Duration interval = options_.limits.ping / 2;
+      if (env_.clock.Now() >= connection->client.heard() + interval)
+        connection->client.Ping(Instant::Past()).IgnoreError();  // the response renews heard()
+      next = std::min(next, env_.After(interval));
+    }
+    if (absl::IsCancelled(hastened_.Wait(next))) return;
+  }
   if (connection == current_) {
     env_.logger.Warn(Subsystem(options_), "the server does not respond; looking for another one",
                      {{"server", connection->tunnel.server.name}});
@@ -72,13 +100,22 @@ void ServerLink::LeaveWhenSilent(const std::shared_ptr<Connection>& connection) 
 
 // If this process was paused, it still gets the time to reconnect.
 void ServerLink::NoteLoss(const Connection& connection) {
-  heard_ = std::max(connection.client.heard(), env_.clock.Now() - Silence());
+  heard_ = std::max(connection.client.heard(), env_.clock.Now() - kServerSilence);
   lost_server_ = connection.tunnel.connection->peer();
 }
 
 Instant ServerLink::CutOffAt() const {
   if (heard_ == Instant::Past()) return Instant::Never();
-  return heard_ + Silence() + kReconnectTime + LargeSize() * kSpreadPerMember;
+  return heard_ + kServerSilence + kReconnectTime;
+}
+
+void ServerLink::AwaitTurn() {
+  const auto some_of = [this](Duration time) {
+    return Duration(static_cast<int64_t>(random_.Below(static_cast<uint64_t>(time.count()))));
+  };
+  const Instant turn = env_.After(some_of(LargeSize() * kSpreadPerMember));
+  if (haste_.expired() && !hastened_.Wait(turn).ok()) return;
+  env_.scheduler.SleepUntil(std::min(turn, env_.After(some_of(kHastySpread)))).IgnoreError();
 }
 
 void ServerLink::Run() {
@@ -91,9 +128,7 @@ void ServerLink::Run() {
     const Instant since = env_.clock.Now();
     if (connected) Stay();
     if (current_ != nullptr) continue;
-    if (const auto spread = static_cast<uint64_t>((LargeSize() * kSpreadPerMember).count())) {
-      env_.Sleep(Duration(static_cast<int64_t>(random_.Below(spread)))).IgnoreError();
-    }
+    if (LargeSize() > 0) AwaitTurn();
     // A server that ends connections at once is no better than none.
     if (connected && env_.clock.Now() - since >= options_.pause_max) {
       backoff.Reset();
@@ -271,6 +306,7 @@ absl::StatusOr<std::shared_ptr<ServerLink::Connection>> ServerLink::Dial(
   limits.ping *= slowdown();
   limits.silence *= slowdown();
   auto connection = std::make_shared<Connection>(env_, *std::move(tunnel), limits);
+  connection->slowdown = slowdown();
   connections_.push_back(connection);
   fibers_.Spawn("server link", [this, connection] { Serve(connection); });
   return connection;

@@ -77,7 +77,11 @@ class ServerLink {
           client(env, tunnel.connection->TakeOver(), tunnel.server.name, limits) {}
     const rpc::Tunnel tunnel;
     http2::Client client;
+    int slowdown = 1;  // of its pings
   };
+  // While any copy lives, an agent of a large pool detects a silent server and reconnects as fast
+  // as one of a small pool. It holds the time at which that began.
+  using Haste = std::shared_ptr<const Instant>;
 
   // Where to look for servers besides those that a server has named: in the beginning, and when
   // these have gone.
@@ -103,6 +107,9 @@ class ServerLink {
   // While there is no connection: from when on the servers count as unreachable for waiting reads.
   // Never before the first connection.
   Instant CutOffAt() const;
+  // Keep the result until the request has ended. It is null unless the pool is large and the
+  // request is a read that is not stale.
+  Haste HasteFor(const http::Request& request);
   // Closes the connections to servers whose CA is no longer trusted, with their requests.
   void CloseDistrusted();
   // Asks the current server, for which it waits if there is none. Errors as http2::Client::Do;
@@ -131,7 +138,10 @@ class ServerLink {
   // The members of a large pool; 0 in a small one.
   int64_t LargeSize() const;
   int slowdown() const { return LargeSize() == 0 ? 1 : kLargePoolSlowdown; }
-  Duration Silence() const { return kServerSilence * slowdown(); }
+  // When the connection counts as silent, unless the server sends something before.
+  Instant SilentAt(const Connection& connection) const;
+  // Spreads the reconnections of a large pool. Suspends.
+  void AwaitTurn();
   // Moves reads off a connection that has fallen silent. Writes stay until it ends.
   void LeaveWhenSilent(const std::shared_ptr<Connection>& connection);
   void NoteLoss(const Connection& connection);
@@ -179,6 +189,8 @@ class ServerLink {
   fiber::WaitList lost_;
   fiber::WaitList linked_;
   fiber::WaitList wanted_;  // woken when somebody asks for a connection that is not there
+  std::weak_ptr<const Instant> haste_;
+  fiber::WaitList hastened_{env_.scheduler};
   fiber::Group fibers_;
 };
 
