@@ -19,7 +19,7 @@ constexpr char kHeartbeats[] = "~";  // their queue, which sorts after all names
 }  // namespace
 
 void Runtime::AppendMetrics(std::vector<api::Reading>& out) {
-  if (disabled) return;  // 0 would mean that all is well
+  if (disabled) return;  // 0 would mean that no alert is firing
   out.push_back({"konsul_alerts_firing", "Firing alerts; on the leader.", {}, firing});
   out.push_back({"konsul_alerts_omitted",
                  "Violations beyond the limits on alerts; on the leader.",

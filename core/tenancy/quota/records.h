@@ -221,7 +221,7 @@ struct Flush {
   }
   friend bool operator==(const Flush&, const Flush&) = default;
 };
-// From a server that does not meter. Nothing counts as idle before it has been observed anew.
+// From a server that does not meter. Nothing counts as idle before it has been observed again.
 struct EndObservation {
   bool unused = false;
 
