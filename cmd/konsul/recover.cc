@@ -141,7 +141,7 @@ absl::Status Recover(const env::Env& env, const Request& request,
   }
   // It may be all that is left, though this server had left the cluster.
   KONSUL_RETURN_IF_ERROR(storage.StoreLeft(false));
-  KONSUL_RETURN_IF_ERROR(node::WriteForced(forced, storage.log()));
+  KONSUL_RETURN_IF_ERROR(node::WriteForced(forced, env.disk, storage.log()));
   std::cout << "Done. Start the server as usual. Every other server that was a member must not\n"
                "start again with its old data.\n";
   return absl::OkStatus();

@@ -6,6 +6,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/types/span.h"
+#include "cmd/node/witness_file.h"
 #include "core/base/status.h"
 #include "core/env/network.h"
 
@@ -89,7 +90,9 @@ absl::StatusOr<ForcedConfiguration> ForceConfiguration(const raft::Recovered& re
   return forced;
 }
 
-absl::Status WriteForced(const ForcedConfiguration& forced, raft::LogStorage& log) {
+absl::Status WriteForced(const ForcedConfiguration& forced, env::Disk& disk,
+                         raft::LogStorage& log) {
+  KONSUL_RETURN_IF_ERROR(ForgetWitnessed(disk));
   return log.Append({forced.hard_state, absl::MakeConstSpan(&forced.entry, 1)});
 }
 

@@ -8,6 +8,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "core/base/ids.h"
+#include "core/env/disk.h"
 #include "core/raft/configuration.h"
 #include "core/raft/log_storage.h"
 #include "core/raft/raft.h"
@@ -41,7 +42,7 @@ absl::StatusOr<ForcedConfiguration> ForceConfiguration(const raft::Recovered& re
                                                        std::vector<ForcedVoter> voters);
 
 // Makes it durable; suspends. One batch: after a crash it is there or not.
-absl::Status WriteForced(const ForcedConfiguration& forced, raft::LogStorage& log);
+absl::Status WriteForced(const ForcedConfiguration& forced, env::Disk& disk, raft::LogStorage& log);
 
 }  // namespace konsul::node
 

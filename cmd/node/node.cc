@@ -22,6 +22,7 @@
 #include "cmd/node/settings.h"
 #include "cmd/node/storage.h"
 #include "cmd/node/tasks.h"
+#include "cmd/node/witness_file.h"
 #include "core/agent/agent.h"
 #include "core/agent/remote_catalog.h"
 #include "core/agent/server_catalog.h"
@@ -240,11 +241,12 @@ absl::StatusOr<ServerPorts> ListenAsServer(const env::Env& env, const Options& o
 }
 
 // `options` and `storage` outlive the result.
-server::Options ServerOptionsOf(const Options& options, const ServerPorts& ports,
-                                Storage& storage) {
+server::Options ServerOptionsOf(const env::Env& env, const Options& options,
+                                const ServerPorts& ports, Storage& storage) {
   server::Options server_options;
   server_options.id = storage.identity().id;
   server_options.cluster = storage.identity().cluster;
+  server_options.witnessed = LoadWitnessed(env, server_options.cluster);
   server_options.name = options.name;
   server_options.datacenter = options.datacenter;
   server_options.address = Advertised(options, ports.rpc->local());
@@ -383,6 +385,7 @@ void ServerApi::Start(rpc::RpcServer& rpc_server, fiber::Group& fibers) {
   federation_.Start(rpc_server, AgentOptions(), for_clients_, fibers);
   StartTasks(base_.tasks, fibers);
   if (options_.level_max > 0) fibers.Spawn("mark-level", [this] { base_.storage.MarkLevel(env_); });
+  fibers.Spawn("witness", [this] { KeepWitnessed(env_, server_); });
   fibers.Spawn("agent", [this] { agent_.Run(); });
   fibers.Spawn("discovery", [this] {
     Discover(
@@ -390,6 +393,7 @@ void ServerApi::Start(rpc::RpcServer& rpc_server, fiber::Group& fibers) {
         [&](const std::vector<env::Endpoint>& found) { JoinOneOf(env_, server_, found); });
   });
   if (base_.pool != nullptr) {
+    if (server_.Stats().is_copy) base_.pool->WithholdAsCopy();
     fibers.Spawn("gossip", [this] { base_.pool->Run(*base_.ports.gossip); });
     fibers.Spawn("gossip-servers", [this] {
       JoinServers(
@@ -446,6 +450,7 @@ absl::Status ServerApi::Serve(Succession& next) {
   fibers.Join();
   links.Cancel();
   links.Join();
+  if (status.ok() && !is_out) SaveWitnessed(env_, server_.Introduce());
   if (options_.meter != nullptr) options_.meter->Serves(nullptr);
   return absl::IsCancelled(status) ? absl::OkStatus() : status;
 }
@@ -468,7 +473,7 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
   KONSUL_RETURN_IF_ERROR(storage.Open(env, StorageOptionsOf(options)));
 
   const std::unique_ptr<server::Server> server = server::Server::Create(
-      env, ServerOptionsOf(options, ports, storage),
+      env, ServerOptionsOf(env, options, ports, storage),
       {storage.log(), storage.TakeRecovered(), storage.machine(), storage.snapshots(),
        [&](ClusterId cluster) {
          return server::AwaitRoom(env.scheduler, env.clock, env.logger, "the node file",

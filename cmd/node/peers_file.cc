@@ -159,7 +159,7 @@ absl::Status Recover(const env::Env& env, const StorageOptions& options,
   KONSUL_ASSIGN_OR_RETURN(
       const ForcedConfiguration forced,
       ForceConfiguration(storage.TakeRecovered(), storage.identity().id, std::move(members)));
-  KONSUL_RETURN_IF_ERROR(WriteForced(forced, storage.log()));
+  KONSUL_RETURN_IF_ERROR(WriteForced(forced, env.disk, storage.log()));
   env.logger.Warn("recovery",
                   "applied raft/peers.json; servers that it does not list must rejoin with empty "
                   "data directories",

@@ -94,7 +94,7 @@ void Gossip::Core::GiveUpName(const NameConflict& lost) {
 }
 
 void Gossip::Core::EndWithholding() {
-  if (!withholds || !is_member() || conflict) return;
+  if (!withholds || is_copy || !is_member() || conflict) return;
   withholds = false;
   Announce(0);
 }

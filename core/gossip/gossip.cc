@@ -217,6 +217,10 @@ void Gossip::Withhold(bool has_moved) {
   core_->has_moved = has_moved;
   core_->broadcasts = {};
 }
+void Gossip::WithholdAsCopy() {
+  Withhold(/*has_moved=*/true);
+  core_->is_copy = true;
+}
 bool Gossip::withholds() const { return core_->withholds; }
 bool Gossip::is_copy() const { return core_->is_copy; }
 bool Gossip::Claim(Instant now) {

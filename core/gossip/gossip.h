@@ -63,6 +63,8 @@ class Gossip {
   // a copy from a member that has moved, so the copy has to find out first. `has_moved`: its data
   // directory was last used at another address.
   void Withhold(bool has_moved);
+  // Instead of Withhold, for a node that is known to be a copy: it never claims its name.
+  void WithholdAsCopy();
   bool withholds() const;
   // Whether this node has moved, and has then reached another process with its name and ID.
   bool is_copy() const;

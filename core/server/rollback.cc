@@ -35,6 +35,24 @@ std::vector<Reached> Rollback::Witnessed() const {
   return all;
 }
 
+void Rollback::OnConfigurationChanged() {
+  for (auto& [id, reached] : witnessed_) {
+    reached.committed = std::min(reached.committed, raft_.status().last_index);
+  }
+}
+
+std::vector<NodeId> Rollback::RemovedBy(const Introduction& peer) const {
+  const raft::Status status = raft_.status();
+  std::vector<NodeId> removed;
+  if (Position(peer.last_term, peer.log_end) <= Position(status.last_term, status.last_index))
+    return removed;
+  for (const raft::Member& voter : raft_.configuration().EitherVoters()) {
+    if (std::ranges::count(peer.view, voter.id, &raft::Member::id) == 0)
+      removed.push_back(voter.id);
+  }
+  return removed;
+}
+
 std::optional<Reached> Rollback::OnIntroduction(const Introduction& peer) {
   const raft::Configuration& configuration = raft_.configuration();
   const auto is_gone = [&](const auto& each) { return !configuration.IsMember(each.first); };
@@ -42,11 +60,13 @@ std::optional<Reached> Rollback::OnIntroduction(const Introduction& peer) {
   std::erase_if(heard_, is_gone);
   Note({.id = peer.id, .committed = peer.applied});
   // A peer that knows other members has a configuration in which these voters may not be all.
-  const bool same_members = std::ranges::all_of(
-      peer.view, [&](const raft::Member& member) { return configuration.IsMember(member.id); });
+  const bool same_members = std::ranges::all_of(peer.view, [&](const raft::Member& member) {
+    return configuration.IsMember(member.id) || configuration.IsRetired(member.id);
+  });
   if (same_members && peer.term != Term(0)) {
     Heard& heard = heard_.try_emplace(peer.id, Heard{peer.term, {}}).first->second;
     heard.log = {peer.last_term, peer.log_end};
+    heard.removed = RemovedBy(peer);
   } else {
     heard_.erase(peer.id);
   }
@@ -59,10 +79,10 @@ std::optional<Reached> Rollback::OnIntroduction(const Introduction& peer) {
   return *known;
 }
 
-std::optional<Rollback::Heard> Rollback::OfAllVoters() const {
+std::optional<Rollback::Heard> Rollback::OfAllVoters(const std::vector<NodeId>& removed) const {
   Heard all{};
   for (const raft::Member& voter : raft_.configuration().EitherVoters()) {
-    if (voter.id == raft_.status().id) continue;
+    if (voter.id == raft_.status().id || std::ranges::count(removed, voter.id) > 0) continue;
     const auto heard = heard_.find(voter.id);
     if (heard == heard_.end()) return std::nullopt;
     all.first_term = std::max(all.first_term, heard->second.first_term);
@@ -79,7 +99,10 @@ bool Rollback::Admits(const raft::Message& message) const {
   }
   if (!request->pre && message.term <= spent_) return false;
   if (!active()) return true;
-  const std::optional<Heard> all = OfAllVoters();
+  // A candidate needs only the voters of its own configuration, as after a forced recovery.
+  const auto candidate = heard_.find(message.from);
+  const std::optional<Heard> all =
+      candidate == heard_.end() ? OfAllVoters() : OfAllVoters(candidate->second.removed);
   return all && Position(request->last_term, request->last_index) >= all->log &&
          (request->pre || message.term > all->first_term);
 }

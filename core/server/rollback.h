@@ -27,6 +27,9 @@ class Rollback {
   void Note(const Reached& peer);
   void NoteMessage(const raft::Message& message);
   std::vector<Reached> Witnessed() const;
+  // The new configuration may be a forced one, which drops committed entries. Pings soon renew what
+  // is still true.
+  void OnConfigurationChanged();
 
   // ---- As the server that may have gone back. `peer` is of the same cluster. Returns the later
   // state that it knew this server in, if there is one.
@@ -42,10 +45,13 @@ class Rollback {
   struct Heard {
     Term first_term;
     Position log;
+    std::vector<NodeId> removed = {};  // our voters that its more recent log no longer lists
   };
   // A vote is safe in a later term, for a log that is at least as recent: it has every surviving
-  // entry that this server may have lost. Nothing until all other voters have been heard.
-  std::optional<Heard> OfAllVoters() const;
+  // entry that this server may have lost. Nothing until all other voters have been heard, except
+  // those in `removed`.
+  std::optional<Heard> OfAllVoters(const std::vector<NodeId>& removed = {}) const;
+  std::vector<NodeId> RemovedBy(const Introduction& peer) const;
 
   const raft::Raft& raft_;
   std::map<NodeId, Reached> witnessed_;

@@ -47,7 +47,9 @@ ServerImpl::ServerImpl(const env::Env& env, Options options, Storage storage)
                     return id == options_.id ? options_.read_replica : known_peers_.IsReplica(id);
                   }),
       stored_cluster_(options_.cluster),
-      failed_(env.scheduler) {}
+      failed_(env.scheduler) {
+  for (const Reached& peer : options_.witnessed) rollback_.Note(peer);
+}
 
 void ServerImpl::Start(Transport& transport, fiber::Group& group) {
   transport_ = &transport;
@@ -159,7 +161,10 @@ void ServerImpl::Dispatch(raft::Ready ready) {
   commit_timer_.Committed(status.commit, status.term, env_.clock.Now());
   applier_.Enqueue(std::move(ready.committed));
   for (const NodeId peer : ready.snapshots) snapshot_sender_.Send(peer, *transport_, *group_);
-  if (configuration_changed) ConfigurationChanged();
+  if (configuration_changed) {
+    rollback_.OnConfigurationChanged();
+    ConfigurationChanged();
+  }
 }
 
 // A leader that was cut off says nothing and resets nothing. Whoever waits for its answer would

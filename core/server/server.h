@@ -55,6 +55,7 @@ struct Options {
   // How many servers begin a cluster together; 0: this one only joins a cluster that exists.
   uint32_t bootstrap_expect = 1;
   std::vector<env::Endpoint> retry_join;
+  std::vector<Reached> witnessed = {};  // the peers' progress, as known before the start
   raft::Options raft;
   SnapshotOptions snapshots;
   bool read_replica = false;  // never votes

@@ -79,6 +79,8 @@ class Driver final : public Pool {
   void LoadPeers();
   // FailedPrecondition if an earlier start found this client agent to be a copy. Suspends.
   absl::Status RefuseKnownCopy() const;
+  // Before Run, on a server that an earlier start found to be a copy.
+  void WithholdAsCopy() { gossip_.WithholdAsCopy(); }
   // Serves until the calling fiber is cancelled.
   void Run(const Ports& ports);
 

@@ -123,12 +123,15 @@ void Wan::Run() {
   while (options_.cluster() == ClusterId()) {
     if (!env_.Sleep(kTick / 10).ok()) return;
   }
+  if (lan_.gossip().is_copy()) return;
   if (const absl::Status started = StartPool(); !started.ok())
     return env_.logger.Error("wan", absl::StrCat("no WAN gossip: ", started.message()));
   fiber::Group fibers(env_.scheduler);
   fibers.Spawn("wan-gossip", [this] { pool_->Run(*ports_); });
   fibers.Spawn("wan-join", [this] { KeepJoined(); });
   for (uint64_t changes = 0; env_.Sleep(kTick).ok();) {
+    // A copy would take its original's name as soon as that one is down.
+    if (lan_.gossip().is_copy()) return;
     if (std::string primary = options_.primary();
         primary != TagOf(pool_->gossip().self(), kPrimaryTag)) {
       gossip::Profile self = pool_->gossip().self();

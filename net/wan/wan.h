@@ -51,7 +51,7 @@ class Wan final : public api::Datacenters {
       std::optional<gossip::Ports> ports);
   ~Wan() override;
 
-  // Until the fiber is cancelled.
+  // Until the fiber is cancelled, or this server is found to be a copy of another.
   void Run();
 
   // For rpc::RpcServer::Wan. ServeGossip suspends until the connection has ended.

@@ -79,7 +79,7 @@ checkers::ResourceLimits LimitsOf(const chaos::Experiment& experiment, const Tun
         "rpc-by-gossip", "search",          "snapshot-taker", "tables-flush",  "wal-compaction",
         "wal-segments",  "digest-check",    "diverged",       "quorum",        "level-update",
         "mark-level",    "acl-maintenance", "acl-resolver",   "acl-user-sync", "agent-ca",
-        "metering",      "mesh-ca"}) {
+        "metering",      "mesh-ca",         "witness"}) {
     limits.fibers[one] = 1;
   }
   for (const char* each :

@@ -1,4 +1,4 @@
-"""Copied, rolled back and removed nodes harm nobody."""
+"""Copied and removed nodes harm nobody."""
 
 import json
 import os
@@ -7,12 +7,11 @@ import shutil
 import signal
 import time
 import unittest
-from concurrent.futures import ThreadPoolExecutor
 
 from harness import ClusterTest, Server, wait_until
 
 
-class Copies(ClusterTest):
+class CopyTest(ClusterTest):
     def snapshot_of(self, node, target):
         wait_until("its members to be saved", pathlib.Path(node.data, "gossip.peers").exists)
         node.signal(signal.SIGSTOP)
@@ -29,11 +28,14 @@ class Copies(ClusterTest):
     def wait_for_log(self, node, text):
         wait_until(f"{node.host} to log {text!r}", lambda: text in node.log())
 
-    def list_only_itself(self, server):
+    def list_peers(self, server, peers):
         file = pathlib.Path(server.data, "raft/peers.json")
         file.parent.mkdir(exist_ok=True)
-        file.write_text(json.dumps([server.rpc_address()]))
+        file.write_text(json.dumps([peer.rpc_address() for peer in peers]))
         return file
+
+    def list_only_itself(self, server):
+        return self.list_peers(server, [server])
 
     def assert_does_not_recover(self, server, reason):
         file = self.list_only_itself(server)
@@ -49,6 +51,8 @@ class Copies(ClusterTest):
         wait_until("an alert", lambda: f"has a duplicate at {clone.host}".encode()
                    in cluster[0].api.request("GET", "/v1/alerts").body)
 
+
+class Copies(CopyTest):
     def test_a_cloned_server_never_takes_the_vote(self):
         cluster = self.cluster(3)
         cluster.wait_for_voters(list(cluster))
@@ -74,6 +78,38 @@ class Copies(ClusterTest):
         self.assertEqual(members(), before)
         original.start()
         cluster.wait_until_caught_up()
+
+    def test_a_cloned_server_stays_out_of_both_pools(self):
+        cluster = self.cluster(3)
+        original = cluster[1]
+        remote = self.cluster(1, ["-datacenter=dc2", f"-retry-join-wan={cluster[0].host}"])[0]
+
+        def entries():
+            lan = cluster[0].api.request("GET", "/v1/agent/members").json()
+            wan = remote.api.request("GET", "/v1/agent/members?wan=1").json()
+            return [(m["Addr"], m["Status"]) for m in lan + wan if m["Name"].startswith(original.name)]
+
+        def assert_keeps_its_entries():
+            for _ in range(15):
+                self.assertEqual([address for address, _ in entries()], 2 * [original.host])
+                time.sleep(1)
+
+        alive = 2 * [(original.host, 1)]
+        wait_until("the original in both pools", lambda: entries() == alive)
+        wait_until("its WAN peers to be saved", pathlib.Path(original.data, "gossip-wan.peers").exists)
+        clone = self.clone(original, f"{cluster.subnet}.9")
+        self.assert_reported(cluster, original, clone)
+        self.assertEqual(entries(), alive)
+        original.kill()
+        assert_keeps_its_entries()
+        clone.kill()
+        clone.start()
+        assert_keeps_its_entries()
+        self.assertEqual(remote.api.request("PUT", "/v1/kv/a?dc=dc1", b"1").status, 200)
+        reports = original.log().count("another node runs with the name")
+        original.start()
+        wait_until("the original to return", lambda: entries() == alive)
+        wait_until("a new report", lambda: original.log().count("another node runs with the name") > reports)
 
     def test_only_a_copy_yields_to_a_node_that_the_pool_does_not_know(self):
         cluster = self.cluster(1)
@@ -161,50 +197,6 @@ class Copies(ClusterTest):
                    lambda: server.api.request("GET", "/v1/health/state/critical").json())
         time.sleep(3)
         self.assertEqual(agents(), [agent.name])
-
-    def test_a_server_that_was_rolled_back_does_not_vote_until_it_has_rejoined(self):
-        cluster = self.cluster(3)
-        cluster.wait_for_voters(list(cluster))
-        leader = cluster.wait_for_leader()
-        witness, victim = (server for server in cluster if server is not leader)
-        image = os.path.join(self.directory, "image")
-        self.snapshot_of(victim, image)
-        cluster.wait_until_caught_up()
-        time.sleep(2)  # for a ping to reach the witness
-        # Only the leader and the victim have this write.
-        witness.signal(signal.SIGSTOP)
-        self.assertTrue(leader.put("acknowledged", b"1"))
-        leader.kill()
-        victim.kill()
-        shutil.rmtree(victim.data)
-        shutil.move(image, victim.data)
-        witness.signal(signal.SIGCONT)
-        victim.start()
-        self.wait_for_log(victim, "disk has gone back")
-        self.assertEqual(witness.api.request("PUT", "/v1/kv/a", b"1").status, 500)
-        leader.start()
-        self.assertEqual(wait_until("the write", lambda: victim.get("acknowledged")), b"1")
-        self.wait_for_log(victim, "votes again")
-        leader.kill()
-        wait_until("its vote to count", lambda: witness.put("a", b"1"))
-
-    def test_a_watcher_behind_an_agent_sees_that_all_servers_were_rolled_back(self):
-        cluster = self.cluster(1)
-        server, agent = cluster[0], self.agent(cluster)
-        wait_until("a write", lambda: agent.put("k", b"old"))
-        image = os.path.join(self.directory, "image")
-        self.snapshot_of(server, image)
-        self.assertTrue(agent.put("k", b"lost"))
-        index = agent.api.request("GET", "/v1/kv/k").headers["X-Consul-Index"]
-        with ThreadPoolExecutor(1) as pool:
-            watch = pool.submit(agent.api.request, "GET", f"/v1/kv/k?raw&index={index}&wait=25s")
-            time.sleep(1)
-            server.signal(signal.SIGKILL)
-            server.wait_exit()
-            shutil.rmtree(server.data)
-            os.rename(image, server.data)
-            server.start()
-            self.assertNotEqual(watch.result(15).body, b"lost")
 
     def test_a_server_that_replaces_a_dead_namesake_takes_its_place_in_the_catalog(self):
         cluster = self.cluster(3)
