@@ -17,6 +17,7 @@ namespace {
 
 // Larger values are not parsed, to keep the event loop responsive. This is about 1,400 holders.
 constexpr size_t kSemaphoreBytesMax = 64 << 10;
+constexpr Duration kSlotPollInterval = 1s;
 
 std::set<std::string> HoldersIn(absl::string_view value) {
   std::set<std::string> holders;
@@ -28,12 +29,10 @@ std::set<std::string> HoldersIn(absl::string_view value) {
   return holders;
 }
 
-}  // namespace
-
-absl::Status AwaitFormerHolders(api::Node& node, absl::string_view key, absl::string_view value) {
-  absl::string_view prefix = key;
-  if (!absl::ConsumeSuffix(&prefix, ".lock")) return absl::OkStatus();
-  const std::set<std::string> wanted = HoldersIn(value);
+// The longest lock delay that is in force for a holder which is stored, but not `wanted`.
+absl::StatusOr<Duration> DelayOfDropped(api::Node& node, absl::string_view key,
+                                        absl::string_view prefix,
+                                        const std::set<std::string>& wanted) {
   Duration longest{};
   const auto query = [&](const state::ReadTxn& txn, state::WatchSet&) -> absl::StatusOr<Index> {
     KONSUL_ASSIGN_OR_RETURN(const auto entry, Find(txn, key));
@@ -51,8 +50,23 @@ absl::Status AwaitFormerHolders(api::Node& node, absl::string_view key, absl::st
   };
   api::ReadMeta meta;
   KONSUL_RETURN_IF_ERROR(api::Freeze(node, {}, meta, query).status());
-  if (longest == Duration::zero()) return absl::OkStatus();
-  return node.env.Sleep(std::min(longest, kSlotDelayMax));
+  return longest;
+}
+
+}  // namespace
+
+absl::Status AwaitFormerHolders(api::Node& node, absl::string_view key, absl::string_view value) {
+  absl::string_view prefix = key;
+  if (!absl::ConsumeSuffix(&prefix, ".lock")) return absl::OkStatus();
+  const std::set<std::string> wanted = HoldersIn(value);
+  KONSUL_ASSIGN_OR_RETURN(Duration delay, DelayOfDropped(node, key, prefix, wanted));
+  // The delay began earlier, so it usually ends before this.
+  const Instant latest = node.env.After(delay);
+  while (delay > Duration::zero() && node.env.clock.Now() < latest) {
+    KONSUL_RETURN_IF_ERROR(node.env.Sleep(std::min(delay, kSlotPollInterval)));
+    KONSUL_ASSIGN_OR_RETURN(delay, DelayOfDropped(node, key, prefix, wanted));
+  }
+  return absl::OkStatus();
 }
 
 }  // namespace konsul::kv

@@ -10,17 +10,14 @@
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
 #include "core/api/node.h"
-#include "core/base/time.h"
 
 namespace konsul::kv {
 
 // Consul's clients mark the keys of a semaphore with these flags.
 inline constexpr uint64_t kSemaphoreFlags = 0xe0f69a2baa414de0;
-// `consul lock -n` stops within 9 s of being cut off, and gossip ends its session after 5 s.
-inline constexpr Duration kSlotDelayMax = 6s;
 
-// Call before writing `value` with kSemaphoreFlags. Suspends for the lock delay, at most
-// kSlotDelayMax, if the value drops a holder whose session has just ended. Fails as a read does.
+// Call before writing `value` with kSemaphoreFlags. If the value drops a holder whose session has
+// just ended, it suspends until that session's lock delay is over. Fails as a read does.
 absl::Status AwaitFormerHolders(api::Node& node, absl::string_view key, absl::string_view value);
 
 }  // namespace konsul::kv

@@ -33,14 +33,16 @@ class Slots(ClusterTest):
         return self.write(json.dumps({"Limit": 2, "Holders": dict.fromkeys(holders, True)}).encode())
 
     def test_a_write_that_drops_an_ended_holder_waits(self):
-        ended, stays, successor = (self.contender("60s") for _ in range(3))
+        ended, stays, successor = (self.contender("15s") for _ in range(3))
         self.hold(ended, stays)
+        began = time.monotonic()
         self.end(ended)
-        self.assertGreaterEqual(self.hold(stays, successor), 6)
+        self.hold(stays, successor)
+        self.assertGreaterEqual(time.monotonic() - began, 15)
 
     def test_the_delay_applies_to_lists_of_up_to_64_kib(self):
         for size, waits in (64 << 10, True), ((64 << 10) + 1, False):
-            ended, successor = self.contender("60s"), self.contender("60s")
+            ended, successor = self.contender("10s"), self.contender("10s")
             self.write(json.dumps({"Holders": {ended: True}}).ljust(size).encode())
             self.end(ended)
             self.assertEqual(self.hold(successor) >= 6, waits, size)
