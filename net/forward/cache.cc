@@ -333,7 +333,10 @@ bool Cache::Fail(Entry& entry, absl::StatusOr<http::Response> answer) {
     const bool cut = absl::IsAborted(failure) || absl::IsUnavailable(failure);
     if (entry.lost) return true;
     entry.lost = cut ? env_.clock.Now() : entry.confirmed;
-    entry.cut_off = env_.After(kReconnectTime);
+    // A server that forwards to another datacenter has already looked for a better one there.
+    const bool is_relayed = answer.ok() && answer->status == 500 && entry.request.HasQuery("dc") &&
+                            !CannotServe(entry.request, *answer);
+    entry.cut_off = env_.After(is_relayed ? Duration::zero() : kReconnectTime);
     entry.changed.WakeAll();
   } else if (!entry.too_large) {
     if (absl::IsAborted(failure)) ++entry.losses;

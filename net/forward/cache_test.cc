@@ -66,6 +66,7 @@ class CacheTest : public ::testing::Test {
       const absl::Status status = changed.Wait(until);
       if (absl::IsCancelled(status)) return status;
       if (!up) return absl::AbortedError("the connection ended");
+      if (refusal && request.HasQuery("dc")) return *refusal;
     }
     if (body.size() > body_max) return absl::OutOfRangeError("too large");
     Response response = Response::Text(200, body);
@@ -218,6 +219,15 @@ TEST_F(CacheTest, AServerThatIsBehindDoesNotReplaceANewerResponse) {
   Change("b");
   world.RunFor(1s);
   EXPECT_EQ(Get("/s?cached&stale").answer, "HIT 0 b");
+}
+
+TEST_F(CacheTest, AWaiterFailsAtOnceWhenAnotherDatacenterIsUnreachable) {
+  Get("/s?cached&dc=dc2");
+  const Client& client = Get("/s?cached&dc=dc2&index=7");
+  refusal = Response::Text(500, "Remote DC has no server currently reachable");
+  changed.WakeAll();
+  world.RunFor(10ms);
+  EXPECT_THAT(client.answer, ::testing::HasSubstr("500"));
 }
 
 TEST_F(CacheTest, NobodyIsToldOfWhatWasBefore) {

@@ -47,13 +47,6 @@ bool IsLeaderless(const http::Response& answer) {
   return answer.status == 500 && answer.body == "No cluster leader";
 }
 
-// Whether another server may do better, and this one has done nothing.
-bool CannotServe(const http::Request& request, const http::Response& answer) {
-  if (answer.headers.Has(kRelayedHeader)) return false;
-  const bool lags = answer.status == 500 && answer.headers.Has(kLaggingHeader);
-  return request.upload == nullptr && (IsLeaderless(answer) || (lags && MayRepeat(request)));
-}
-
 // The reads by which a lock holder learns that it is cut off (core/api/quorum.h).
 bool NeedsQuorum(const http::Request& request) {
   const absl::StatusOr<api::ReadParameters> read = api::ParseRead(request);
@@ -151,6 +144,12 @@ class Rest final : public http::BodyStream {
 };
 
 }  // namespace
+
+bool CannotServe(const http::Request& request, const http::Response& answer) {
+  if (answer.headers.Has(kRelayedHeader)) return false;
+  const bool lags = answer.status == 500 && answer.headers.Has(kLaggingHeader);
+  return request.upload == nullptr && (IsLeaderless(answer) || (lags && MayRepeat(request)));
+}
 
 Duration WaitOf(const api::ReadParameters& read) {
   using api::Blocking;

@@ -21,6 +21,9 @@ namespace konsul::forward {
 // How long a server lets this blocking query wait.
 Duration WaitOf(const api::ReadParameters& read);
 
+// Whether another server may do better than the one that sent this response and did nothing.
+bool CannotServe(const http::Request& request, const http::Response& answer);
+
 // Owned by the composition root; outlives the HTTP server that uses its handler, and is outlived by
 // the link.
 class Forwarder {
