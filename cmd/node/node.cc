@@ -143,13 +143,13 @@ absl::Status AwaitEnd(const env::Env& env, const Options& options, api::Runtimes
       if (again) ended.NotifyAll();
     });
   }
-  if (!next.listed.empty()) {
-    watchers.Spawn("peers-file", [&] {
+  watchers.Spawn("peers-file", [&] {
+    if (!next.listed.empty())
       next.recovery = AwaitRecovery(env, server, next.listed, options.node_id);
-      if (!next.recovery.empty()) again = true;
-      if (again) ended.NotifyAll();
-    });
-  }
+    if (next.recovery.empty()) return DeleteUnusedPeersFiles(env, server);
+    again = true;
+    ended.NotifyAll();
+  });
   watchers.Spawn("diverged", [&] {
     if (!LeftToRebuild(node, server, storage, next.rebuilt)) return;
     again = next.rebuilt = true;
@@ -395,6 +395,8 @@ void ServerApi::Start(rpc::RpcServer& rpc_server, fiber::Group& fibers) {
   if (base_.pool != nullptr) {
     if (server_.Stats().is_copy) base_.pool->WithholdAsCopy();
     fibers.Spawn("gossip", [this] { base_.pool->Run(*base_.ports.gossip); });
+    fibers.Spawn("unlisted-servers",
+                 [this] { AskUnlistedServers(env_, server_, base_.pool->gossip()); });
     fibers.Spawn("gossip-servers", [this] {
       JoinServers(
           env_, [&] { return ServersFound{server_.Stats().cluster, server_.GossipOfPeers()}; },

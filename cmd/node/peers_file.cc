@@ -54,6 +54,14 @@ absl::string_view WhyObsolete(const server::ServerStats& self) {
   return self.leader == NodeId() ? "" : "the cluster has a leader";
 }
 
+void DeleteObsolete(const env::Env& env, absl::string_view why) {
+  const absl::Status deleted = DeleteFile(env);
+  env.logger.Warn("recovery",
+                  absl::StrCat("this server does not apply raft/peers.json, because ", why, "; ",
+                               deleted.ok() ? "the file was deleted" : deleted.message(),
+                               ". To force a recovery anyway, see `konsul recover -h`"));
+}
+
 // The members to force, or the reason why this server does not recover now.
 absl::StatusOr<std::vector<ForcedVoter>> Decide(const env::Env& env, server::Server& server,
                                                 const std::vector<ListedPeer>& listed,
@@ -136,11 +144,7 @@ std::vector<ForcedVoter> AwaitRecovery(const env::Env& env, server::Server& serv
   while (env.Sleep(kInterval).ok()) {
     auto members = Decide(env, server, listed, alias);
     if (const absl::string_view why = WhyObsolete(server.Stats()); !why.empty()) {
-      const absl::Status deleted = DeleteFile(env);
-      env.logger.Warn("recovery",
-                      absl::StrCat("this server does not apply raft/peers.json, because ", why,
-                                   "; ", deleted.ok() ? "the file was deleted" : deleted.message(),
-                                   ". To force a recovery anyway, see `konsul recover -h`"));
+      DeleteObsolete(env, why);
       break;
     }
     if (env.clock.Now() < earliest) continue;
@@ -150,6 +154,18 @@ std::vector<ForcedVoter> AwaitRecovery(const env::Env& env, server::Server& serv
     env.logger.Warn("recovery", absl::StrCat("raft/peers.json: ", logged));
   }
   return {};
+}
+
+void DeleteUnusedPeersFiles(const env::Env& env, const server::Server& server) {
+  // An operator may write the file just before stopping the server, so it survives one check.
+  constexpr Duration kCheckInterval = 10s;
+  bool was_unused = false;
+  while (env.Sleep(kCheckInterval).ok()) {
+    const bool exists = env.disk.Exists(kPath).value_or(false);
+    const absl::string_view why = exists ? WhyObsolete(server.Stats()) : "";
+    if (was_unused && !why.empty()) DeleteObsolete(env, why);
+    was_unused = !why.empty();
+  }
 }
 
 absl::Status Recover(const env::Env& env, const StorageOptions& options,

@@ -38,6 +38,10 @@ std::vector<ForcedVoter> AwaitRecovery(const env::Env& env, server::Server& serv
                                        const std::vector<ListedPeer>& listed,
                                        absl::string_view alias);
 
+// Deletes a file that stays in place while this server has a leader, because it would split the
+// cluster at a later start without one. Runs until the fiber is cancelled.
+void DeleteUnusedPeersFiles(const env::Env& env, const server::Server& server);
+
 // Forces the configuration and deletes the file. The storage must not be open. Suspends.
 absl::Status Recover(const env::Env& env, const StorageOptions& options,
                      std::vector<ForcedVoter> members);

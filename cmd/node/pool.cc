@@ -111,17 +111,49 @@ bool TellCluster(ClusterId cluster, gossip::Driver& pool) {
   return moves;
 }
 
+std::optional<env::Endpoint> RpcAddressOf(const gossip::Profile& server) {
+  const auto tag = server.tags.find(kPortTag);
+  int port = 0;
+  if (tag == server.tags.end() || !absl::SimpleAtoi(tag->second, &port)) return std::nullopt;
+  if (port <= 0 || port > UINT16_MAX) return std::nullopt;
+  return env::Endpoint{server.address.host, static_cast<uint16_t>(port)};
+}
+
+// The servers of `self`'s cluster that are up, and that its configuration does not list.
+std::vector<env::Endpoint> UnlistedServers(const gossip::Gossip& gossip,
+                                           const server::Introduction& self) {
+  std::vector<env::Endpoint> places;
+  ForEachServer(gossip, [&](const gossip::Profile& server) {
+    const auto cluster = server.tags.find(gossip::kClusterTag);
+    if (cluster == server.tags.end() || cluster->second != ToHex(self.cluster.value)) return;
+    const NodeId id = server::ParseNodeId(server.id).value_or(self.id);
+    if (id == self.id || std::ranges::count(self.view, id, &raft::Member::id) > 0) return;
+    if (const auto address = RpcAddressOf(server)) places.push_back(*address);
+  });
+  return places;
+}
+
 }  // namespace
 
 void AddServers(const gossip::Gossip& gossip, std::vector<env::Endpoint>& places) {
   ForEachServer(gossip, [&](const gossip::Profile& server) {
-    const auto tag = server.tags.find(kPortTag);
-    int port = 0;
-    if (tag == server.tags.end() || !absl::SimpleAtoi(tag->second, &port)) return;
-    if (port > 0 && port <= UINT16_MAX) {
-      places.push_back({server.address.host, static_cast<uint16_t>(port)});
-    }
+    if (const auto address = RpcAddressOf(server)) places.push_back(*address);
   });
+}
+
+void AskUnlistedServers(const env::Env& env, server::Server& server, const gossip::Gossip& gossip) {
+  constexpr Duration kInterval = 500ms, kTimeout = 1s;
+  std::set<env::Endpoint> accepted;
+  while (env.Sleep(kInterval).ok()) {
+    const server::Introduction self = server.Introduce();
+    const server::ServerStats stats = server.Stats();
+    const bool is_complete = server.GossipOfPeers().size() + 1 >= self.view.size();
+    if (self.cluster == ClusterId() || is_complete || stats.removed || stats.is_copy) return;
+    for (const env::Endpoint& address : UnlistedServers(gossip, self)) {
+      if (!accepted.contains(address) && server.Handshake(address, env.After(kTimeout)).ok())
+        accepted.insert(address);
+    }
+  }
 }
 
 void JoinServers(const env::Env& env, const std::function<ServersFound()>& servers,

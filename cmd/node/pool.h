@@ -13,6 +13,7 @@
 #include "cmd/node/node.h"
 #include "core/base/ids.h"
 #include "core/env/env.h"
+#include "core/server/server.h"
 #include "net/gossip/driver.h"
 
 namespace konsul::node {
@@ -47,6 +48,12 @@ void AddServers(const gossip::Gossip& gossip, std::vector<env::Endpoint>& places
 // they have begun anew, it goes with them, and `on_move` is called.
 void JoinServers(const env::Env& env, const std::function<ServersFound()>& servers,
                  gossip::Driver& pool, const std::function<void()>& on_move);
+
+// A forced recovery may have removed this server while it was down, and the recovered server may be
+// gone since. So this introduces it to the servers that only gossip knows, whose refusal fences it.
+// It returns once all members are connected, so that a recovered copy cannot stop a running
+// cluster.
+void AskUnlistedServers(const env::Env& env, server::Server& server, const gossip::Gossip& gossip);
 
 }  // namespace konsul::node
 

@@ -243,6 +243,36 @@ class Copies(CopyTest):
             for server in cluster:
                 server.kill()
 
+    def test_removed_servers_stop_although_the_survivor_is_gone(self):
+        cluster = self.cluster(3)
+        cluster.wait_for_voters(list(cluster))
+        survivor, *old = cluster
+        agent = self.agent(cluster)
+        for server in old:
+            saved = pathlib.Path(server.data, "gossip.peers")
+            wait_until("the agent to be saved", lambda saved=saved: agent.host in saved.read_text()
+                       if saved.exists() else False)
+        for server in cluster:
+            server.kill()
+        self.list_only_itself(survivor)
+        survivor.start()
+        wait_until("the recovery", lambda: survivor.put("a", b"1"))
+        new = [self.add_server(cluster).start() for _ in range(2)]
+        cluster.wait_for_voters([survivor, *new])
+        survivor.kill()
+        for server in old:
+            server.start()
+        for server in old:
+            self.wait_for_log(server, "this server was removed from the cluster")
+            self.assertEqual(server.api.request("PUT", "/v1/kv/a", b"2").status, 500)
+        self.assertEqual(wait_until("a read", lambda: new[0].get("a")), b"1")
+
+    def test_a_running_server_deletes_an_unused_peers_file(self):
+        server = self.cluster(1)[0]
+        file = self.list_only_itself(server)
+        wait_until("the file to be deleted", lambda: not file.exists())
+        self.wait_for_log(server, "because the cluster has a leader")
+
     def test_a_stopped_agent_finds_new_servers_through_other_members(self):
         cluster = self.cluster(1)
         stopped, killed, running = (self.agent(cluster) for _ in range(3))
