@@ -70,58 +70,24 @@ checkers::ResourceLimits LimitsOf(const chaos::Experiment& experiment, const Tun
                                   const chaos::Datacenter& dc, size_t servers) {
   const size_t peers = servers - 1;
   checkers::ResourceLimits limits;
-  for (const char* one : {"agent",
-                          "applier",
-                          "autopilot",
-                          "checker",
-                          "consistent-reads",
-                          "default-reads",
-                          "dns-tcp",
-                          "dns-udp",
-                          "expirer",
-                          "failure",
-                          "gossip",
-                          "gossip-accept",
-                          "gossip-packets",
-                          "gossip-peers",
-                          "gossip-servers",
-                          "http-server",
-                          "kv-history",
-                          "log-writer",
-                          "main",
-                          "membership",
-                          "raft",
-                          "namespaces",
-                          "event-expirer",
-                          "registrar",
-                          "rpc-server",
-                          "rpc-by-gossip",
-                          "search",
-                          "snapshot-taker",
-                          "tables-flush",
-                          "wal-compaction",
-                          "wal-segments",
-                          "digest-check",
-                          "diverged",
-                          "quorum",
-                          "level-update",
-                          "mark-level",
-                          "acl-maintenance",
-                          "acl-resolver",
-                          "acl-user-sync",
-                          "agent-ca",
-                          "metering",
-                          "mesh-ca",
-                          "witness",
-                          "unlisted-servers",
-                          "peers-file"}) {
+  for (const char* one :
+       {"agent",         "applier",         "autopilot",      "checker",       "consistent-reads",
+        "default-reads", "dns-tcp",         "dns-udp",        "expirer",       "failure",
+        "gossip",        "gossip-accept",   "gossip-packets", "gossip-peers",  "gossip-servers",
+        "http-server",   "kv-history",      "log-writer",     "main",          "membership",
+        "raft",          "namespaces",      "event-expirer",  "registrar",     "rpc-server",
+        "rpc-by-gossip", "search",          "snapshot-taker", "tables-flush",  "wal-compaction",
+        "wal-segments",  "digest-check",    "diverged",       "quorum",        "level-update",
+        "mark-level",    "acl-maintenance", "acl-resolver",   "acl-user-sync", "agent-ca",
+        "metering",      "mesh-ca"}) {
     limits.fibers[one] = 1;
   }
   for (const char* each :
        {"rpc-out", "rpc-in", "rpc-in-writer", "rpc-out-ping", "rpc-out-writer"}) {
     limits.fibers[each] = peers;
   }
-  limits.fibers["stop"] = 1;
+  for (const char* one : {"peers-file", "stop", "unlisted-servers", "witness"})
+    limits.fibers[one] = 1;
   AllowLeaderTasks(limits);
   limits.fibers["http-server"] += experiment.Get("https");
   for (const char* one : {"ca-leaves", "ca-request", "ca-roots"}) limits.fibers[one] = 1;
