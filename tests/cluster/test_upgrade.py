@@ -244,8 +244,8 @@ class Upgrade(ClusterTest):
             check_restored(old)
         else:
             # A server of a lower level refuses it, and does not restore only a part.
-            self.assertIn("a newer Konsul may read it" if self.earlier_level else "with a newer Konsul",
-                          earlier_ctl("restore", old).stderr)
+            refusals = {0: "with a newer Konsul", 8: "a newer Konsul may read it", 9: "needs feature level"}
+            self.assertIn(refusals[self.earlier_level], earlier_ctl("restore", old).stderr)
             self.assertIsNone(old.get("large/0"))
 
     def refuse_each_other(self, cluster):
