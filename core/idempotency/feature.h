@@ -20,7 +20,8 @@ struct Feature : api::Feature {
       api::LeaderTask{.name = "receipts",
                       .make = &api::Repeating<&RotateReceipts>,
                       .interval = 5s,
-                      .used_by = {{{Receipt::kTable}}}}};
+                      .used_by = {{{Receipt::kTable}}},
+                      .on_followers = true}};
   static constexpr api::RuntimeDeclaration kRuntime = {api::kOnServers, &AddRuntimes};
 };
 

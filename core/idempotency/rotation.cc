@@ -39,7 +39,10 @@ void AddRuntimes(api::Runtimes& runtimes) { runtimes.Add<Generation>().Update();
 
 absl::Status RotateReceipts(api::Node& node) {
   auto& generation = node.Get<Generation>();
+  // Followers run this too, because a rotation that deletes no receipt does not notify them.
   generation.Update();
+  if (node.env.clock.Now() < generation.ends) return absl::OkStatus();
+  if (node.cluster.Stats().role != raft::Role::kLeader) return absl::OkStatus();
   // Each command deletes only some of the old receipts.
   while (node.env.clock.Now() >= generation.ends) {
     KONSUL_RETURN_IF_ERROR(api::ExecuteAsServer(node, Rotate{generation.number}).status());
