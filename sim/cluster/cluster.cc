@@ -114,6 +114,10 @@ void Cluster::Start(Agent& agent) {
     agent.options.stop = &stop;
     sim::Programs programs(env.clock, env.scheduler);
     agent.options.programs = &programs;
+    context_.starting_agents.insert(agent.host->name());
+    agent.options.on_serving = [this, &agent] {
+      context_.starting_agents.erase(agent.host->name());
+    };
     const absl::Status end = node::RunAgent(env, agent.options);
     agent.options.stop = nullptr;
     KONSUL_CHECK(end.ok() || absl::IsCancelled(end), "an agent ended by itself: ", end.ToString());

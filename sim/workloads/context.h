@@ -11,6 +11,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -116,7 +117,8 @@ struct Context {
   bool admits_servers = true;    // false while no single gossip key would let a new server join
   Duration servers_changed{-1};  // when the operator last added, removed or restarted a server
   Duration disturbed_until{};    // by a workload; no workload settles before then
-  std::shared_ptr<Files> files;  // of all models (episode.h)
+  std::set<std::string> starting_agents;       // that do not serve yet, as without a certificate
+  std::shared_ptr<Files> files;                // of all models (episode.h)
   std::map<std::string, std::string> skipped;  // workloads that do not run, with the reasons
   std::vector<std::string> in_use;             // the invariants of the workloads that run
   uint64_t values_written = 0;                 // makes each value of the run unique

@@ -39,6 +39,9 @@ class CopyWorkload final : public Workload {
         if (fault->kind != Kind::kClone && Harms(*fault, original)) harmed.insert(name);
         if (fault->kind == Kind::kClone && Harms(*fault, original)) copied.insert(name);
       }
+      // Until it gossips, its copy cannot tell it from an agent that is down.
+      if (copied.contains(name) && context_.starting_agents.contains(name))
+        oracle_.OnHarm(name, context_.Now());
     }
     oracle_.OnFaults(context_.Now(), copied, harmed);
     if (copied.empty() || host_ != nullptr) return;

@@ -40,6 +40,7 @@ bool IsTransient(const http::Response& response) {
                                           "cancelled",
                                           "until it has joined",
                                           "still catching up",
+                                          "too far behind the cluster",
                                           "try again later"};
   if (response.status == 429 && response.headers.Has("Retry-After")) return true;
   if (response.status < 500 && response.status != 403 && response.status != 409) return false;
