@@ -93,7 +93,9 @@ class ForwardTest : public ::testing::Test {
     options.agent = {NodeId(77), "web-1", "dc1"};
     link = std::make_unique<ServerLink>(world.env, options, [this] {
       ++rounds;
-      return std::vector{rpc::AddressOf(1), rpc::AddressOf(2), rpc::AddressOf(3)};
+      std::vector places{rpc::AddressOf(1), rpc::AddressOf(2), rpc::AddressOf(3)};
+      places.insert(places.end(), more_places.begin(), more_places.end());
+      return places;
     });
     forwarder.emplace(world.env, *link);
     http.emplace(
@@ -199,6 +201,7 @@ class ForwardTest : public ::testing::Test {
   std::vector<std::string> asked;
   std::map<uint64_t, std::unique_ptr<TestServer>> servers;
   int rounds = 0;  // in which the agent has looked for a server
+  std::vector<env::Endpoint> more_places;
   ServerLink::Options options;
   std::unique_ptr<ServerLink> link;
   std::optional<Forwarder> forwarder;
@@ -233,6 +236,20 @@ TEST_F(ForwardTest, AReadGoesOnElsewhereWhenItsServerDies) {
   Open();
   EXPECT_EQ(reads.answer, absl::StrCat("200 ", Current(), " GET 0"));
   EXPECT_EQ(asked.size(), 3u);
+}
+
+TEST_F(ForwardTest, TheOtherPortsOfALostServerAreTriedLast) {
+  StartAgent();
+  const uint64_t lost = Current();
+  std::vector<std::unique_ptr<env::Listener>> silent;
+  for (uint16_t port = 8301; port < 8331; ++port) {
+    more_places.push_back({rpc::AddressOf(lost).host, port});
+    silent.push_back(*world.network.Listen(more_places.back()));
+  }
+  Ask("GET", "/a?index=1");
+  Kill(lost);
+  world.RunFor(100ms);
+  EXPECT_NE(Current(), 0u);
 }
 
 TEST_F(ForwardTest, ARenewalLeavesAServerThatHasLostTheOthers) {

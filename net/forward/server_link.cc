@@ -254,6 +254,9 @@ std::vector<env::Endpoint> ServerLink::Shuffled() {
 bool ServerLink::Connect() {
   std::shared_ptr<Connection> stranger;
   std::vector<env::Endpoint> places = Shuffled();
+  // The lost server may be listed twice, with its gossip port and its RPC port.
+  std::ranges::stable_partition(places,
+                                [&](const auto& each) { return each.host != lost_server_.host; });
   if (std::erase(places, lost_server_) > 0) places.push_back(lost_server_);
   for (const env::Endpoint& server : places) {
     absl::StatusOr<std::shared_ptr<Connection>> connection = Dial(server);
