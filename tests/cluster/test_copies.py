@@ -111,32 +111,32 @@ class Copies(CopyTest):
         wait_until("the original to return", lambda: entries() == alive)
         wait_until("a new report", lambda: original.log().count("another node runs with the name") > reports)
 
-    def test_only_a_copy_yields_to_a_node_that_the_pool_does_not_know(self):
+    def start_agent_named_a(self, directory, host, *extra):
+        home = os.path.join(self.directory, directory)
+        args = ["-node=a", f"-bind={host}", f"-client={host}", f"-data-dir={home}/data", *extra]
+        node = self.adopt(Server("a", host, home, args)).start()
+        wait_until("it to serve", lambda: node.api.request("GET", "/v1/agent/self").status == 200)
+        return node
+
+    def addresses_of_a(self, cluster):
+        nodes = cluster[0].api.request("GET", "/v1/catalog/nodes").json()
+        return [node["Address"] for node in nodes if node["Node"] == "a"]
+
+    def test_a_copy_yields_to_a_node_that_the_pool_does_not_know(self):
         cluster = self.cluster(1)
-
-        def start(directory, host, *extra):
-            home = os.path.join(self.directory, directory)
-            args = ["-node=a", f"-bind={host}", f"-client={host}", f"-data-dir={home}/data", *extra]
-            node = self.adopt(Server("a", host, home, args)).start()
-            wait_until("it to serve", lambda: node.api.request("GET", "/v1/agent/self").status == 200)
-            return node
-
-        def addresses():
-            nodes = cluster[0].api.request("GET", "/v1/catalog/nodes").json()
-            return [node["Address"] for node in nodes if node["Node"] == "a"]
-
-        first, second, join = f"{cluster.subnet}.8", f"{cluster.subnet}.9", f"-retry-join={cluster[0].host}"
-        original = start("original", first)
+        original = self.start_agent_named_a("original", f"{cluster.subnet}.8")
         shutil.copytree(original.data, os.path.join(self.directory, "clone", "data"))
-        clone = start("clone", second, join)
+        clone = self.start_agent_named_a("clone", f"{cluster.subnet}.9", f"-retry-join={cluster[0].host}")
         self.wait_for_log(clone, "was a data directory copied?")
         clone.kill()
-        self.assertNotIn(second, addresses())
-        # A namesake with another ID at its previous address is no original.
-        original.kill()
-        start("namesake", first)
-        moved = start("original", f"{cluster.subnet}.10", join)
-        wait_until("the moved agent to be registered", lambda: addresses() == [moved.host])
+        self.assertNotIn(clone.host, self.addresses_of_a(cluster))
+
+    def test_a_namesake_with_another_id_at_the_previous_address_is_no_original(self):
+        cluster = self.cluster(1)
+        self.start_agent_named_a("original", f"{cluster.subnet}.8").kill()
+        self.start_agent_named_a("namesake", f"{cluster.subnet}.8")
+        moved = self.start_agent_named_a("original", f"{cluster.subnet}.10", f"-retry-join={cluster[0].host}")
+        wait_until("the moved agent to be registered", lambda: self.addresses_of_a(cluster) == [moved.host])
 
     def test_a_cloned_agent_leaves_services_and_locks_alone(self):
         cluster = self.cluster(1)
