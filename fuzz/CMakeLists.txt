@@ -92,3 +92,4 @@ konsul_fuzz_target(assist SRCS assist_fuzz.cc DEPS cmd/konsulctl net/http_suppor
 konsul_fuzz_target(mqtt SRCS mqtt_fuzz.cc DEPS net/mqtt)
 konsul_fuzz_target(edge_sync SRCS edge_sync_fuzz.cc DEPS core/edge/store)
 konsul_fuzz_target(peering SRCS peering_fuzz.cc DEPS net/peering net/http_support)
+konsul_fuzz_target(witness_file SRCS witness_file_fuzz.cc DEPS cmd/node net/http_support storage/wal_support)
