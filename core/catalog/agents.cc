@@ -53,13 +53,14 @@ bool IsAmong(const server::Membership& servers, const std::string& id) {
 
 Agents::Agents(fiber::Scheduler& scheduler, Logger& logger, gossip::Pool& pool,
                state::TableStore& store, state::WatchIndex& watches, std::string datacenter,
-               Duration reap)
+               Duration reap, size_t shared_ids_max)
     : scheduler_(scheduler),
       logger_(logger),
       pool_(pool),
       store_(store),
       datacenter_(std::move(datacenter)),
-      reap_(reap) {
+      reap_(reap),
+      shared_ids_max_(shared_ids_max) {
   const auto doubt = [this](absl::string_view key) {
     if (!look_at_all_) doubtful_.emplace(key);
   };
@@ -219,7 +220,7 @@ bool Agents::MayTakeId(Instant now, const gossip::Profile& agent, const Node& ho
   const std::optional<gossip::Member> other = pool_.gossip().Find(holder.name);
   if (!other || other->profile->id != agent.id) return true;
   const bool is_up = gossip::IsUp(other->state);
-  const bool is_full = shared_ids_.size() >= kSharedIdsMax;
+  const bool is_full = shared_ids_.size() >= shared_ids_max_;
   if ((!is_up || is_full) && !shared_ids_.contains(agent.id)) return !is_up;
   SharedId& shared =
       shared_ids_.try_emplace(agent.id, SharedId{holder.name, now, now}).first->second;

@@ -59,7 +59,7 @@ class Agents {
 
   // References outlive it. `reap`: how long a failed member stays.
   Agents(fiber::Scheduler& scheduler, Logger& logger, gossip::Pool& pool, state::TableStore& store,
-         state::WatchIndex& watches, std::string datacenter, Duration reap);
+         state::WatchIndex& watches, std::string datacenter, Duration reap, size_t shared_ids_max);
 
   // Before each NextCommands: whether this server leads or hears the leader.
   void NoteContact(Instant now, const server::ServerStats& stats);
@@ -102,6 +102,7 @@ class Agents {
   state::TableStore& store_;
   const std::string datacenter_;
   const Duration reap_;
+  const size_t shared_ids_max_;
   // With the cluster: without a break since then, and last; Past(): never.
   Instant in_touch_since_ = Instant::Past(), contact_ = Instant::Past();
   uint64_t leaderships_ = 0;  // ServerStats::leaderships at the last contact

@@ -50,10 +50,10 @@ class Registrar {
       : world_(world), datacenter_(std::move(datacenter)), version_(std::move(version)) {}
 
   // Before Run. `pool` outlives it; `reap`: how long a member that has failed stays.
-  void Follow(gossip::Pool& pool, Duration reap) {
+  void Follow(gossip::Pool& pool, Duration reap, size_t shared_ids_max = Agents::kSharedIdsMax) {
     pool_ = &pool;
     agents_.emplace(world_.scheduler, world_.logger, pool, world_.store, world_.watches,
-                    datacenter_, reap);
+                    datacenter_, reap, shared_ids_max);
   }
 
   // Until the calling fiber is cancelled.

@@ -92,7 +92,7 @@ class RegistrarTest : public PartsTest, public Consensus, public Operator {
         catalog::Registrar::World{clock, scheduler, logger_, *this, *this, world_.store(),
                                   *watches_},
         "dc1", std::move(version));
-    if (pool_ != nullptr) registrar_->Follow(*pool_, kReap);
+    if (pool_ != nullptr) registrar_->Follow(*pool_, kReap, shared_ids_max_);
     group_ = std::make_unique<fiber::Group>(scheduler);
     group_->Spawn("registrar", [&] { registrar_->Run(); });
   }
@@ -141,6 +141,7 @@ class RegistrarTest : public PartsTest, public Consensus, public Operator {
   Quiet logger_;
   features::MachineWorld world_;
   std::unique_ptr<gossip::testing::FakePool> pool_;  // null: no gossip
+  size_t shared_ids_max_ = catalog::Agents::kSharedIdsMax;
   Membership members_;
   bool leads_ = true, hears_leader_ = true, lags_behind_ = false;
   uint64_t leaderships_ = 1;
@@ -492,6 +493,24 @@ TEST_F(AgentsTest, AnIdStaysWithTheFirstOfTwoThatHaveIt) {
   Say(gossip::State::kLeft, "a", 10);
   LookFor(kTrusted);
   EXPECT_EQ(Nodes(), "b 10; n1 1");
+}
+
+TEST_F(AgentsTest, BeyondTheLimitOfSharedIdsACopyWaitsOnlyWhileTheHolderIsUp) {
+  shared_ids_max_ = 1;
+  Say(gossip::State::kAlive, "a", 10);
+  Say(gossip::State::kAlive, "b", 11);
+  Start();
+  GoOnFor(kTrusted);
+  Say(gossip::State::kAlive, "copy-of-a", 10);
+  GoOnFor(2s);
+  Say(gossip::State::kAlive, "copy-of-b", 11);
+  GoOnFor(2 * catalog::Agents::kRename);
+  EXPECT_EQ(Nodes(), "a 10; b 11; n1 1");
+  Say(gossip::State::kFailed, "a", 10);
+  Say(gossip::State::kFailed, "b", 11);
+  GoOnFor(5s);
+  EXPECT_EQ(Nodes(), "a 10; copy-of-b 11; n1 1");
+  Stop();
 }
 
 TEST_F(AgentsTest, ServersAreThoseOfTheCluster) {
