@@ -18,7 +18,7 @@ PUT_DIGEST = "Put(Table::kMeta, state::kMetaDigest, state::EncodeHash(digest.val
 BUGS = {
     "ack-before-sync": ("mqtt", "net/mqtt/connection.cc", {"packet.id, *reason}, after_sync)":
                                                            "packet.id, *reason}, after_sync && false)"}),
-    "slow-start-fatal": ("mqtt", "cmd/edge/node.cc", {"if (!absl::IsDeadlineExceeded(registered))": ""}),
+    "slow-start-fatal": ("edge", "cmd/edge/node.cc", {"if (!absl::IsDeadlineExceeded(registered))": ""}),
     "packet-id-forgotten": ("mqtt", "net/mqtt/sessions.cc", {"session->unreleased.insert(item);": ""}),
     "resent-backwards": ("mqtt", "net/mqtt/connection.cc", {"std::greater()": "std::less()"}),
     "edge-keeps-obsolete": ("edge", "cmd/edge/uplink.cc", {"removed.emplace(id);": "(void)id;"}),
