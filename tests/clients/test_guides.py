@@ -163,7 +163,8 @@ PAGES = {
                          omitted="^make|chaos (run (?!lite)|schedule)|-listen"),
     "operations/credentials": Page(SECURE, between="", steps={"-force": "", "accept": ""}),
     "operations/encryption": Page(DEV),
-    "operations/features": Page(DEV, between="rm -r debug", steps={"debug": "@; grep -w raft last"}),
+    "operations/features": Page(DEV, between="rm -r debug",
+                                steps={"debug": "@; grep -E '^ +[0-9.]+ +[0-9.]+  [A-Za-z]' last"}),
     "operations/tls": Page(once={"ca create": "already exists"}),
     "operations/acls": Page(
         "konsul agent -server -bootstrap-expect=1 -data-dir=data -hcl='acl { enabled = true }' 2>agent.log &",
