@@ -10,6 +10,8 @@
 namespace konsul::cluster {
 namespace {
 
+constexpr char kNodeFile[] = "node";  // holds the ID
+
 uint32_t OpsOf(const chaos::IoChaos& io) {
   uint32_t ops = 0;
   for (const std::string& method : io.methods) {
@@ -180,7 +182,9 @@ void Injector::RollBack(const std::string& name, Duration age) {
   } else if (ServerHost* server = cluster_.ServerOf(name)) {
     server->RollBack(image);
   } else {
-    cluster_.HostOf(name).disk().Restore(image);
+    sim::SimDisk& disk = cluster_.HostOf(name).disk();
+    disk.Restore(image);
+    if (disk.Content(kNodeFile).empty()) agent_lost_its_id_ = true;
   }
 }
 

@@ -68,6 +68,8 @@ class Injector {
 
   // How often each kind took effect.
   const std::map<std::string, uint64_t>& counts() const { return counts_; }
+  // Whether an agent's disk was rolled back to an image from before its first start.
+  bool agent_lost_its_id() const { return agent_lost_its_id_; }
 
   // Nodes that are shutting down, and whether each is to start again afterwards.
   const std::map<std::string, bool>& stopping() const { return stopping_; }
@@ -105,6 +107,7 @@ class Injector {
   std::map<uint64_t, std::vector<std::pair<std::string, uint64_t>>> armed_;  // disk faults, by id
   std::map<std::string, uint64_t> sizes_;  // of disks that are filled now, by host
   std::map<std::string, uint64_t> counts_;
+  bool agent_lost_its_id_ = false;
   std::map<std::string, bool> stopping_;
 };
 

@@ -16,6 +16,8 @@ constexpr Duration kSupervisorDelay = 500ms;
 constexpr Duration kStopLimit = 30s;
 // A server goes on with a restore whose client is gone.
 constexpr Duration kRestoreEnds = 20s;
+// An agent with a new ID replaces its former node after 20 s, and retries its sync within 10 s.
+constexpr Duration kAgentReplaced = 30s;
 // How long a cluster that may be ruined is watched after the heal.
 constexpr Duration kRuinedRunTime = 10s;
 // Between two looks at whether the cluster works again.
@@ -351,6 +353,8 @@ void Run::Heal() {
   context_.Phase("clients stop");
   world_.RunUntilTrue([this] { return failed() || cluster_.AllClientsEnded(); }, kStopLimit);
   if (!context_.restorer.empty()) world_.RunUntilTrue([this] { return failed(); }, kRestoreEnds);
+  if (injector_.agent_lost_its_id())
+    world_.RunUntilTrue([this] { return failed(); }, kAgentReplaced);
   while (!failed() && context_.Now() < context_.disturbed_until) world_.RunFor(kPollInterval);
   AwaitWorking("long after the last write ");
 }

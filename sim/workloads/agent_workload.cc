@@ -18,7 +18,6 @@
 #include "absl/strings/substitute.h"
 #include "cmd/node/node.h"
 #include "core/base/status.h"
-#include "core/catalog/agents.h"
 #include "net/http/client.h"
 #include "sim/workloads/watcher.h"
 #include "sim/workloads/workload.h"
@@ -103,8 +102,6 @@ class AgentWorkload final : public Workload {
   void FaultsChanged(const std::vector<const chaos::Injection*>& faults) override {
     for (const chaos::Injection* fault : faults) {
       if (fault->kind != chaos::Injection::Kind::kRollback) continue;
-      // A disk from before the first start gives the agent a new ID.
-      agreement_ = kAgreement + catalog::Agents::kReplacement;
       for (const auto* nodes : {&context_.sites[0].servers, &context_.sites[0].agents}) {
         for (const Site::Node& node : *nodes) {
           if (std::ranges::count(fault->targets, node.name) > 0) LoseDisk(node.http.host);
@@ -118,9 +115,9 @@ class AgentWorkload final : public Workload {
     if (context_.may_be_ruined()) return;
     context_.Phase("agents and the catalog agree");
     context_.WhenAllIsWell(
-        "the catalog of the agents' services", agreement_ + kTimeout,
+        "the catalog of the agents' services", kAgreement + kTimeout,
         [this](const env::Env& env) -> absl::Status {
-          const Instant end = env.After(agreement_);
+          const Instant end = env.After(kAgreement);
           http::Client client(env, context_.servers[0]);
           // It usually exists already.
           UntilAccepted(env, client, http::Request::Make("PUT", "/v1/namespace", kNamespace),
@@ -299,7 +296,6 @@ class AgentWorkload final : public Workload {
   sim::Host& host_;
   const uint64_t programs_;
   std::map<std::string, std::map<std::string, Known>> known_;  // by address and namespace
-  Duration agreement_ = kAgreement;
   uint64_t acked_ = 0, judged_ = 0;
 };
 
