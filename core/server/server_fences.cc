@@ -48,6 +48,23 @@ absl::Status ServerImpl::CheckMove(const raft::Member& member) {
                                                     peer->address, ": ", kCopyAdvice));
 }
 
+// A voter's data directory can date from before it joined, and only a learner accepts its first
+// entries (decision 5).
+absl::Status ServerImpl::DemoteIfWithoutLog(const raft::Member& member, Instant deadline) {
+  const Index checked = raft_status().configuration_index;
+  const auto address = env::Endpoint::Parse(member.address);
+  const bool is_listed = std::ranges::count(driver_.raft().configuration().voters, member) > 0;
+  if (!is_listed || member.id == options_.id || !address.ok()) return absl::OkStatus();
+  const absl::StatusOr<Introduction> peer = IntroduceAt(*address, env_.After(kMoveCheckTimeout));
+  if (absl::IsCancelled(peer.status())) return peer.status();
+  if (!peer.ok() || peer->id != member.id || peer->log_end != Index(0)) return absl::OkStatus();
+  env_.logger.Warn("membership",
+                   "a voter has no log, and rejoins as a non-voter: was its data directory copied "
+                   "or restored?",
+                   {{"server", ToHex(member.id.value)}, {"name", member.name}});
+  return membership_.Prune({.configuration_index = checked, .muted = {member.id}}, deadline);
+}
+
 void ServerImpl::OnRefusal(const env::Endpoint& address, const absl::Status& status) {
   const raft::Configuration& configuration = driver_.raft().configuration();
   if (absl::IsNotFound(status)) {

@@ -120,6 +120,7 @@ class ServerImpl final : public Server {
   bool KnowsOfUs(const Introduction& peer) const;
   // FailedPrecondition if the member asks for a new address, but still runs at its listed one.
   absl::Status CheckMove(const raft::Member& member);
+  absl::Status DemoteIfWithoutLog(const raft::Member& member, Instant deadline);
   // transport_->Introduce, which may tell that this server was removed.
   absl::StatusOr<Introduction> IntroduceAt(const env::Endpoint& address, Instant deadline);
   // This server, from its cluster. By then the change cannot be lost any more (membership.cc).

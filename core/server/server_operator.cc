@@ -50,6 +50,7 @@ absl::StatusOr<AdminReply> ServerImpl::OnAdmin(AdminRequest request, Instant dea
   switch (request.kind) {
     case AdminRequest::Kind::kAddServer:
       KONSUL_RETURN_IF_ERROR(CheckMove(request.member));
+      KONSUL_RETURN_IF_ERROR(DemoteIfWithoutLog(request.member, deadline));
       KONSUL_RETURN_IF_ERROR(membership_.Add(request.member, deadline));
       break;
     case AdminRequest::Kind::kRemoveServer:

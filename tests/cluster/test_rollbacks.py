@@ -45,6 +45,29 @@ class Rollbacks(CopyTest):
         leader.kill()
         wait_until("its vote to count", lambda: witness.put("a", b"1"))
 
+    def test_a_voter_that_was_rolled_back_to_before_it_joined_rejoins(self):
+        cluster = self.cluster(2)
+        victim = self.add_server(cluster)
+        joining = victim.args
+        victim.args = [arg for arg in joining if not arg.startswith("-retry-join")]
+        victim.start()
+        wait_until("its ID", pathlib.Path(victim.data, "node").exists)
+        victim.kill()
+        image = shutil.copytree(victim.data, os.path.join(self.directory, "image"))
+        victim.args = joining
+        victim.start()
+        cluster.wait_for_voters(list(cluster))
+        self.assertTrue(victim.put("k", b"1"))
+        victim.kill()
+        shutil.rmtree(victim.data)
+        shutil.move(image, victim.data)
+        victim.start()
+        self.assertEqual(wait_until("the write", lambda: victim.get("k")), b"1")
+        cluster.wait_for_voters(list(cluster))
+        self.assertIn("a voter has no log", cluster[0].log() + cluster[1].log())
+        cluster[0].kill()
+        wait_until("its vote to count", lambda: victim.put("k", b"2"))
+
     def test_a_restarted_peer_recognises_a_rollback(self):
         cluster = self.cluster(3)
         cluster.wait_for_voters(list(cluster))
