@@ -34,6 +34,12 @@ class ElectionSafety final : public ServerOracle {
   void Persisted(NodeId node, const std::optional<raft::HardState>& hard_state) override {
     if (hard_state.has_value()) OnDurableVote(node, *hard_state);
   }
+  // Its own candidacies ended with its process, and OnStatus has seen those that it won. Its votes
+  // for others still bind it.
+  void RolledBack(NodeId node) override {
+    std::erase_if(
+        votes_, [&](const auto& vote) { return vote.first.first == node && vote.second == node; });
+  }
 
   // After every input of a server.
   void OnStatus(const raft::Status& status);

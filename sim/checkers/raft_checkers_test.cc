@@ -61,6 +61,18 @@ TEST(ElectionSafety, AVoteIsForOneCandidate) {
   EXPECT_EQ(FirstOracle(findings), "election-safety");
 }
 
+TEST(ElectionSafety, ARollbackExcusesOnlyAVoteForItself) {
+  Findings findings;
+  ElectionSafety checker(findings);
+  checker.OnDurableVote(NodeId(1), {Term(3), NodeId(2)});
+  checker.OnDurableVote(NodeId(1), {Term(4), NodeId(1)});
+  checker.RolledBack(NodeId(1));
+  checker.OnDurableVote(NodeId(1), {Term(4), NodeId(3)});
+  EXPECT_TRUE(findings.empty());
+  checker.OnDurableVote(NodeId(1), {Term(3), NodeId(3)});
+  EXPECT_EQ(FirstOracle(findings), "election-safety");
+}
+
 class LogSafetyTest : public ::testing::Test {
  protected:
   void Append(uint64_t node, uint64_t before, std::vector<raft::Entry> entries) {

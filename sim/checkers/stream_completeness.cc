@@ -72,6 +72,30 @@ uint64_t StreamCompleteness::FirstConcern(const Streamer& streamer, uint64_t aft
   return 0;
 }
 
+bool StreamCompleteness::CameAndWent(const Streamer& streamer, const std::string& key,
+                                     uint64_t upto) const {
+  const auto exists_at = [&](uint64_t index) {
+    for (auto it = std::reverse_iterator(history_.upper_bound(index)); it != history_.rend();
+         ++it) {
+      if (const auto row = it->second.find(key); row != it->second.end())
+        return row->second.has_value();
+    }
+    return false;
+  };
+  return restricted_ && absl::StartsWith(key, "services:") && !exists_at(upto) &&
+         !exists_at(streamer.position);
+}
+
+uint64_t StreamCompleteness::FirstMissing(const Streamer& streamer, uint64_t upto) const {
+  for (auto it = history_.upper_bound(streamer.position); it != history_.end() && it->first <= upto;
+       ++it) {
+    for (const auto& [key, row] : it->second) {
+      if (Concerns(streamer, key) && !CameAndWent(streamer, key, upto)) return it->first;
+    }
+  }
+  return 0;
+}
+
 void StreamCompleteness::Report(size_t streamer, const std::string& server,
                                 const std::string& what) {
   const Streamer& s = streamers_[streamer];
@@ -121,6 +145,9 @@ void StreamCompleteness::OnChanges(size_t streamer, const std::string& server, u
       }
     }
   }
+  std::erase_if(truth, [&](const auto& each) {
+    return !changes.contains(each.first) && CameAndWent(s, each.first, index);
+  });
   const std::string difference = Difference(changes, truth);
   if (s.position == 0) {
     Report(streamer, server, absl::StrCat("changes of index ", index, " before the state"));
@@ -141,7 +168,7 @@ void StreamCompleteness::OnChanges(size_t streamer, const std::string& server, u
 
 void StreamCompleteness::OnProgress(size_t streamer, const std::string& server, uint64_t index) {
   Streamer& s = streamers_[streamer];
-  const uint64_t missing = FirstConcern(s, s.position, index);
+  const uint64_t missing = FirstMissing(s, index);
   if (s.position == 0 || index <= s.position || index > committed_) {
     Report(streamer, server,
            absl::StrCat("that it knows everything up to ", index, ", when ", committed_,
@@ -204,7 +231,7 @@ void StreamCompleteness::OnTooLate(size_t streamer, const std::string& server, u
 std::string StreamCompleteness::WhoIsBehind() const {
   for (size_t i = 0; i < streamers_.size(); ++i) {
     const Streamer& s = streamers_[i];
-    const uint64_t missing = FirstConcern(s, s.position, committed_);
+    const uint64_t missing = FirstMissing(s, committed_);
     if (s.position != 0 && missing == 0) continue;
     return absl::StrCat("streamer ", i, " of ", absl::StrJoin(s.prefixes, " and "),
                         ", who is at index ", s.position, ", does not know of the changes of ",

@@ -90,6 +90,10 @@ class StreamCompleteness {
   static bool Concerns(const Streamer& streamer, const std::string& key);
   // Of those in `(after, upto]` that concern the streamer, the first index; 0: there is none.
   uint64_t FirstConcern(const Streamer& streamer, uint64_t after, uint64_t upto) const;
+  // A restricted stream does not name a removed instance that its client never had.
+  bool CameAndWent(const Streamer& streamer, const std::string& key, uint64_t upto) const;
+  // As FirstConcern from the streamer's position, without what came and went.
+  uint64_t FirstMissing(const Streamer& streamer, uint64_t upto) const;
   bool LosesRange(const Streamer& streamer, uint64_t index) const;
   size_t ChangesSince(uint64_t index) const;
   void Report(size_t streamer, const std::string& server, const std::string& what);

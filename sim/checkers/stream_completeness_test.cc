@@ -1,5 +1,7 @@
 #include "sim/checkers/stream_completeness.h"
 
+#include <utility>
+
 #include "gtest/gtest.h"
 
 namespace konsul::checkers {
@@ -76,6 +78,23 @@ TEST_F(StreamCompletenessTest, ARestoreEndsTheHistoryEverywhere) {
     checker_.OnRestored(4);
     checker_.OnTooLate(one, "n1", 4);
   }));
+}
+
+TEST_F(StreamCompletenessTest, ARestrictedStreamOmitsOnlyInstancesThatCameAndWent) {
+  checker_.OnCommitted(6, {{"services:a", "x"}});
+  checker_.OnCommitted(7, {{"services:a", std::nullopt}});
+  checker_.OnCommitted(8, {{"services:b", "y"}});
+  const auto omission_fails = [&](uint64_t position, const StreamCompleteness::Rows& rows) {
+    const size_t one = checker_.Add({"services:"}, /*coalesce=*/true);
+    checker_.OnState(one, "n1", position, rows);
+    EXPECT_TRUE(findings_.empty());
+    checker_.OnChanges(one, "n1", 8, {{"services:b", "y"}});
+    return !std::exchange(findings_, Findings()).empty();
+  };
+  EXPECT_TRUE(omission_fails(5, {}));
+  checker_.SetRestricted();
+  EXPECT_FALSE(omission_fails(5, {}));
+  EXPECT_TRUE(omission_fails(6, {{"services:a", "x"}}));
 }
 
 TEST_F(StreamCompletenessTest, ChangesAreNotLeftOut) {

@@ -11,6 +11,7 @@
 #include "net/http/client.h"
 #include "sim/workloads/episode.h"
 #include "sim/workloads/lock_clients.h"
+#include "sim/workloads/watcher.h"
 #include "sim/workloads/workload.h"
 
 namespace konsul::workloads {
@@ -129,7 +130,7 @@ class LockWorkload final : public Workload, private checkers::ServerOracle {
     const std::vector<env::Endpoint>& servers = clients_.context.servers;
     const auto ask = [&](const char* method, const char* target, const std::string& body) {
       http::Client client(env, servers[random.Below(servers.size())]);
-      return client.Do(http::Request::Make(method, target, body), env.After(kTimeout));
+      return UntilAccepted(env, client, http::Request::Make(method, target, body), kTimeout);
     };
     const std::string session =
         absl::StrCat("{\"TTL\":\"", ToMillis(kTtlMax), "ms\",\"NodeChecks\":[]}");

@@ -15,6 +15,7 @@
 #include "net/http/client.h"
 #include "sim/workloads/committed_changes.h"
 #include "sim/workloads/streamer.h"
+#include "sim/workloads/watcher.h"
 #include "sim/workloads/workload.h"
 
 namespace konsul::workloads {
@@ -206,7 +207,7 @@ class StreamWorkload final : public Workload, private checkers::ServerOracle {
     for (int i = 0; i < kChanges; ++i) {
       for (int tries = 1;; ++tries) {
         http::Client client(env, context_.servers[random.Below(context_.servers.size())]);
-        const auto reply = client.Do(DrawChange(random), env.After(kChangeTimeout));
+        const auto reply = UntilAccepted(env, client, DrawChange(random), kChangeTimeout);
         if (absl::IsCancelled(reply.status())) return reply.status();
         if (reply.ok() && reply->status == 200) break;
         KONSUL_RETURN_IF_ERROR(env.Sleep(kSettled));
