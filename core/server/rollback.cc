@@ -53,23 +53,33 @@ std::vector<NodeId> Rollback::RemovedBy(const Introduction& peer) const {
   return removed;
 }
 
+void Rollback::Hear(const Introduction& peer) {
+  const raft::Configuration& configuration = raft_.configuration();
+  std::erase_if(heard_, [&](const auto& each) { return configuration.IsRetired(each.first); });
+  if (heard_.size() >= kHeardMax && !configuration.IsMember(peer.id)) return;
+  const bool has_log = peer.log_end != Index(0);
+  // Versions up to 1.0 do not send their term.
+  if (has_log && peer.term == Term(0)) {
+    heard_.erase(peer.id);
+    return;
+  }
+  Heard& heard = heard_.try_emplace(peer.id, Heard{peer.term, {}}).first->second;
+  if (!has_log) return;
+  heard.log = {peer.last_term, peer.log_end};
+  heard.removed = RemovedBy(peer);
+  heard.added.clear();
+  for (const raft::Member& member : peer.view) {
+    if (!configuration.IsMember(member.id) && !configuration.IsRetired(member.id))
+      heard.added.push_back(member.id);
+  }
+}
+
 std::optional<Reached> Rollback::OnIntroduction(const Introduction& peer) {
   const raft::Configuration& configuration = raft_.configuration();
   const auto is_gone = [&](const auto& each) { return !configuration.IsMember(each.first); };
   std::erase_if(witnessed_, is_gone);
-  std::erase_if(heard_, is_gone);
   Note({.id = peer.id, .committed = peer.applied});
-  // A peer that knows other members has a configuration in which these voters may not be all.
-  const bool same_members = std::ranges::all_of(peer.view, [&](const raft::Member& member) {
-    return configuration.IsMember(member.id) || configuration.IsRetired(member.id);
-  });
-  if (same_members && peer.term != Term(0)) {
-    Heard& heard = heard_.try_emplace(peer.id, Heard{peer.term, {}}).first->second;
-    heard.log = {peer.last_term, peer.log_end};
-    heard.removed = RemovedBy(peer);
-  } else {
-    heard_.erase(peer.id);
-  }
+  Hear(peer);
   const raft::Status status = raft_.status();
   const auto known = std::ranges::find(peer.reached, status.id, &Reached::id);
   // A server without a log does not vote in any case.
@@ -80,13 +90,20 @@ std::optional<Reached> Rollback::OnIntroduction(const Introduction& peer) {
 }
 
 std::optional<Rollback::Heard> Rollback::OfAllVoters(const std::vector<NodeId>& removed) const {
-  Heard all{};
+  std::vector<NodeId> needed;
   for (const raft::Member& voter : raft_.configuration().EitherVoters()) {
-    if (voter.id == raft_.status().id || std::ranges::count(removed, voter.id) > 0) continue;
-    const auto heard = heard_.find(voter.id);
+    if (voter.id != raft_.status().id && std::ranges::count(removed, voter.id) == 0)
+      needed.push_back(voter.id);
+  }
+  Heard all{};
+  for (size_t i = 0; i < needed.size(); ++i) {
+    const auto heard = heard_.find(needed[i]);
     if (heard == heard_.end()) return std::nullopt;
     all.first_term = std::max(all.first_term, heard->second.first_term);
     all.log = std::max(all.log, heard->second.log);
+    for (const NodeId added : heard->second.added) {
+      if (std::ranges::count(needed, added) == 0) needed.push_back(added);
+    }
   }
   return all;
 }

@@ -31,8 +31,8 @@ class Rollback {
   // is still true.
   void OnConfigurationChanged();
 
-  // ---- As the server that may have gone back. `peer` is of the same cluster. Returns the later
-  // state that it knew this server in, if there is one.
+  // ---- As the server that may have gone back. `peer` is of the same cluster, or of none yet.
+  // Returns the later state that it knew this server in, if there is one.
   std::optional<Reached> OnIntroduction(const Introduction& peer);
   bool active() const { return needed_.has_value(); }
   // Whether Raft may see the message.
@@ -41,16 +41,20 @@ class Rollback {
   bool TryRejoin(bool has_leader);
 
  private:
+  static constexpr size_t kHeardMax = 1024;  // only non-members are dropped beyond this
+
   using Position = std::pair<Term, Index>;
   struct Heard {
     Term first_term;
     Position log;
     std::vector<NodeId> removed = {};  // our voters that its more recent log no longer lists
+    std::vector<NodeId> added = {};    // its members that our log does not list
   };
   // A vote is safe in a later term, for a log that is at least as recent: it has every surviving
   // entry that this server may have lost. Nothing until all other voters have been heard, except
-  // those in `removed`.
+  // those in `removed`, and also the members that they have added: those may be voters too.
   std::optional<Heard> OfAllVoters(const std::vector<NodeId>& removed = {}) const;
+  void Hear(const Introduction& peer);
   std::vector<NodeId> RemovedBy(const Introduction& peer) const;
 
   const raft::Raft& raft_;

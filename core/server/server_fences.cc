@@ -138,8 +138,8 @@ absl::Status ServerImpl::OnPing(NodeId peer, Index applied) {
 }
 
 void ServerImpl::CheckRollback(const Introduction& peer) {
-  if (peer.cluster == ClusterId() || peer.cluster != options_.cluster || peer.id == options_.id)
-    return;
+  const bool is_foreign = peer.cluster != ClusterId() && peer.cluster != options_.cluster;
+  if (is_foreign || peer.id == options_.id) return;
   const bool was_known = rollback_.active();
   const std::optional<Reached> had = rollback_.OnIntroduction(peer);
   const raft::Status status = raft_status();

@@ -68,6 +68,30 @@ class Rollbacks(CopyTest):
         cluster[0].kill()
         wait_until("its vote to count", lambda: victim.put("k", b"2"))
 
+    def test_two_servers_that_were_rolled_back_wait_for_a_member_that_they_forgot(self):
+        cluster = self.cluster(3)
+        cluster.wait_for_voters(list(cluster))
+        witness, *victims = cluster
+        for victim in victims:
+            self.snapshot_of(victim, victim.data + ".image")
+        newcomer = self.add_server(cluster).start()
+        cluster.wait_for_voters(list(cluster))
+        self.assertTrue(witness.put("k", b"1"))
+        cluster.wait_until_caught_up()
+        time.sleep(2)  # for a ping to reach the witness
+        for server in (newcomer, *victims):
+            server.kill()
+        wait_until("the loss of the leader", lambda: witness.api.leader() is None)
+        for victim in victims:
+            shutil.rmtree(victim.data)
+            shutil.move(victim.data + ".image", victim.data)
+            victim.start()
+            self.wait_for_log(victim, "disk has gone back")
+        # The newcomer may hold entries that nobody else has.
+        self.assertEqual(witness.api.request("PUT", "/v1/kv/a", b"1").status, 500)
+        newcomer.start()
+        self.assertEqual(wait_until("the write", lambda: victims[0].get("k")), b"1")
+
     def test_a_restarted_peer_recognises_a_rollback(self):
         cluster = self.cluster(3)
         cluster.wait_for_voters(list(cluster))
