@@ -265,6 +265,7 @@ void Injector::BeginIo(const chaos::Injection& injection, const std::string& nam
   if (injection.kind == Kind::kIoLatency) {
     // Added, because a factor would stretch the tail to minutes, far beyond the fault's end.
     disk.options().sync.base += io.delay;
+    slowest_sync_ = std::max(slowest_sync_, disk.options().sync.base);
     return;
   }
   if (injection.kind == Kind::kIoStall) return disk.SetStalled(StalledOpsOf(io));

@@ -70,6 +70,8 @@ class Injector {
   const std::map<std::string, uint64_t>& counts() const { return counts_; }
   // Whether an agent's disk was rolled back to an image from before its first start.
   bool agent_lost_its_id() const { return agent_lost_its_id_; }
+  // The longest that added latency has made a sync. Healing does not shorten one in progress.
+  Duration slowest_sync() const { return slowest_sync_; }
 
   // Nodes that are shutting down, and whether each is to start again afterwards.
   const std::map<std::string, bool>& stopping() const { return stopping_; }
@@ -108,6 +110,7 @@ class Injector {
   std::map<std::string, uint64_t> sizes_;  // of disks that are filled now, by host
   std::map<std::string, uint64_t> counts_;
   bool agent_lost_its_id_ = false;
+  Duration slowest_sync_{};
   std::map<std::string, bool> stopping_;
 };
 

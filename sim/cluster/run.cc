@@ -329,10 +329,11 @@ void Run::Heal() {
     injector_.Apply(injection);
   }
   injector_.HealEverything();
+  const Duration stop_limit = kStopLimit + injector_.slowest_sync();
   if (!injector_.stopping().empty())
-    world_.RunUntilTrue([this] { return failed() || injector_.stopping().empty(); }, kStopLimit);
+    world_.RunUntilTrue([this] { return failed() || injector_.stopping().empty(); }, stop_limit);
   if (!failed() && !injector_.stopping().empty()) {
-    Fail("liveness", absl::StrCat("after ", ToSeconds(kStopLimit), " s without faults ",
+    Fail("liveness", absl::StrCat("after ", ToSeconds(stop_limit), " s without faults ",
                                   injector_.stopping().begin()->first, " has not shut down"));
   }
   for (const auto& workload : workloads_) workload->FaultsChanged({});

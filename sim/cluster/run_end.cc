@@ -99,8 +99,9 @@ checkers::ResourceLimits LimitsOf(const chaos::Experiment& experiment, const Tun
   limits.connections = servers * peers + dc.agents;
   // Agents go on looking after programs that are gone.
   limits.connections += experiment.Get("programs");
-  // The watches of a proxy that is gone linger for minutes, on the agent's previous connection.
-  if (experiment.Get("meshProxies") > 0 || experiment.Get("routingModel") > 0) {
+  // The watches of proxies and external checks last minutes, on the agent's previous connection.
+  if (experiment.Get("meshProxies") > 0 || experiment.Get("routingModel") > 0 ||
+      experiment.Get("externalChecks") > 0) {
     limits.connections += dc.agents;
     limits.fibers["rpc-in"] += dc.agents;
   }

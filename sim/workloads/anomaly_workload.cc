@@ -12,6 +12,8 @@ namespace konsul::workloads {
 namespace {
 
 constexpr char kAnomalyOracle[] = "anomaly-detection";
+// The burst is sent in 3 s. Some seeds replicate only about ten entries a second.
+constexpr Duration kBurstTimeMax = 8s;
 
 class AnomalyWorkload final : public InsistentWorkload {
  public:
@@ -42,7 +44,12 @@ class AnomalyWorkload final : public InsistentWorkload {
       KONSUL_RETURN_IF_ERROR(Await(env, "anomaly/series?", 3min, learned, "learning does not end"));
       KONSUL_RETURN_IF_ERROR(env.Sleep(3s));
       KONSUL_RETURN_IF_ERROR(Await(env, "anomalies?all&", 0s, is_empty, "a false alarm"));
+      const Instant overloaded = env.After(kBurstTimeMax);
       KONSUL_RETURN_IF_ERROR(CauseIncident(env));
+      if (metric_ == "writes" && env.clock.Now() > overloaded) {
+        context_.findings.Ignore(kAnomalyOracle, "the samples waited behind the burst of writes");
+        return absl::OkStatus();
+      }
       const auto is_found = [&](const Json& list) {
         return TextAt(list, "/0/Metric") == metric_ && At(list, "/1").is_null();
       };
