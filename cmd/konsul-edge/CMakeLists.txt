@@ -8,6 +8,11 @@ if(KONSUL_STATIC)
   # These are also in libraries, whose batches would bring most of a server with them.
   target_sources(konsul-edge PRIVATE ../agent/logger.cc ../node/fetch.cc ../../core/cluster/metrics_text.cc
                                      ../../core/telemetry/channel.cc ../../core/telemetry/otlp.cc)
+  # Registrations and checks are the largest part, and speed matters little there.
+  file(GLOB agent CONFIGURE_DEPENDS ../../core/agent/*.cc)
+  list(FILTER agent EXCLUDE REGEX "_test\\.cc$")
+  konsul_batches(agent konsul-edge ${agent})
+  target_sources(konsul-edge PRIVATE ${agent})
   target_compile_options(konsul-edge PRIVATE -Oz)
 else()
   konsul_compile(konsul-edge)
