@@ -7,7 +7,7 @@ from deployment import DC1, DC2, Application
 from harness import wait_until
 
 # Small thresholds, so that the log is compacted many times in an hour.
-SERVER = "-raft-multiplier=5 -raft-snapshot-threshold=5000 -raft-trailing-logs=2000"
+SERVER = "-raft-multiplier=5 -raft-snapshot-threshold=1000 -raft-trailing-logs=1000"
 REDIS = "redis-server --bind ${0} --bind-source-addr ${0} --protected-mode no --save '' --dbfilename {0}.rdb"
 MQTT = '-h $shop -u t1 -P "$(<sensor.token)" -q 1 -t sensors/t1/air'
 SECRET = "-format=json | jq -er .SecretID"
