@@ -112,8 +112,9 @@ BEGIN {
     file = ARGV[f]
     scan(file)
     # The first two folders: cmd/konsulctl/acl shares a C++ namespace with cmd/konsulctl.
-    match(file, /^([^\/]+\/)?([^\/]+\/)?/)
-    reach(file, file, substr(file, 1, RLENGTH))
+    # mawk and gawk disagree on the length of a match with optional groups, so none is used.
+    depth = split(file, parts, "/")
+    reach(file, file, (depth > 1 ? parts[1] "/" : "") (depth > 2 ? parts[2] "/" : ""))
     for (g = 1; g <= groups && !join(g, file); g++) {}
     if (g <= groups) continue
     members[++groups] = file
