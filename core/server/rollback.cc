@@ -1,6 +1,7 @@
 #include "core/server/rollback.h"
 
 #include <algorithm>
+#include <set>
 #include <variant>
 
 namespace konsul::server {
@@ -53,10 +54,19 @@ std::vector<NodeId> Rollback::RemovedBy(const Introduction& peer) const {
   return removed;
 }
 
+// Such as servers that failed to join. Each would otherwise stay until a restart.
+void Rollback::ForgetStrangers() {
+  std::set<NodeId> listed;
+  for (const auto& [id, heard] : heard_) listed.insert(heard.added.begin(), heard.added.end());
+  std::erase_if(heard_, [&](const auto& each) {
+    return !raft_.configuration().IsMember(each.first) && !listed.contains(each.first);
+  });
+}
+
 void Rollback::Hear(const Introduction& peer) {
   const raft::Configuration& configuration = raft_.configuration();
   std::erase_if(heard_, [&](const auto& each) { return configuration.IsRetired(each.first); });
-  if (heard_.size() >= kHeardMax && !configuration.IsMember(peer.id)) return;
+  if (heard_.size() >= kHeardMax) ForgetStrangers();
   const bool has_log = peer.log_end != Index(0);
   // Versions up to 1.0 do not send their term.
   if (has_log && peer.term == Term(0)) {
@@ -89,7 +99,8 @@ std::optional<Reached> Rollback::OnIntroduction(const Introduction& peer) {
   return *known;
 }
 
-std::optional<Rollback::Heard> Rollback::OfAllVoters(const std::vector<NodeId>& removed) const {
+std::optional<Rollback::Heard> Rollback::OfPossibleVoters(
+    const std::vector<NodeId>& removed) const {
   std::vector<NodeId> needed;
   for (const raft::Member& voter : raft_.configuration().EitherVoters()) {
     if (voter.id != raft_.status().id && std::ranges::count(removed, voter.id) == 0)
@@ -119,7 +130,7 @@ bool Rollback::Admits(const raft::Message& message) const {
   // A candidate needs only the voters of its own configuration, as after a forced recovery.
   const auto candidate = heard_.find(message.from);
   const std::optional<Heard> all =
-      candidate == heard_.end() ? OfAllVoters() : OfAllVoters(candidate->second.removed);
+      candidate == heard_.end() ? OfPossibleVoters() : OfPossibleVoters(candidate->second.removed);
   return all && Position(request->last_term, request->last_index) >= all->log &&
          (request->pre || message.term > all->first_term);
 }
@@ -134,7 +145,7 @@ bool Rollback::TryRejoin(bool has_leader) {
     needed_ = std::max(*needed_, commit);
   }
   const bool follows_leader = knows_commit_ && status.durable_index >= *needed_;
-  const std::optional<Heard> all = OfAllVoters();
+  const std::optional<Heard> all = OfPossibleVoters();
   const bool has_most = all && Position(status.last_term, status.durable_index) >= all->log;
   if (!follows_leader && !has_most) return false;
   spent_ = std::max(status.term, all ? all->first_term : Term());

@@ -41,7 +41,7 @@ class Rollback {
   bool TryRejoin(bool has_leader);
 
  private:
-  static constexpr size_t kHeardMax = 1024;  // only non-members are dropped beyond this
+  static constexpr size_t kHeardMax = 1024;  // then those that no log lists are forgotten
 
   using Position = std::pair<Term, Index>;
   struct Heard {
@@ -53,8 +53,9 @@ class Rollback {
   // A vote is safe in a later term, for a log that is at least as recent: it has every surviving
   // entry that this server may have lost. Nothing until all other voters have been heard, except
   // those in `removed`, and also the members that they have added: those may be voters too.
-  std::optional<Heard> OfAllVoters(const std::vector<NodeId>& removed = {}) const;
+  std::optional<Heard> OfPossibleVoters(const std::vector<NodeId>& removed = {}) const;
   void Hear(const Introduction& peer);
+  void ForgetStrangers();
   std::vector<NodeId> RemovedBy(const Introduction& peer) const;
 
   const raft::Raft& raft_;
