@@ -8,8 +8,7 @@ namespace konsul::fiber {
 
 void Continuation::WaitIn(WaitList& list) {
   if (woken_) return;
-  entries_.emplace_front(this);
-  list.Append(&entries_.front());
+  list.waiting_.Append(entries_.emplace_front(this, &list));
 }
 
 void Continuation::Wake() {
@@ -19,9 +18,7 @@ void Continuation::Wake() {
 }
 
 void Continuation::LeaveLists() {
-  for (WaitEntry& entry : entries_) {
-    if (entry.list != nullptr) entry.list->Remove(&entry);
-  }
+  for (WaitEntry& entry : entries_) entry.Unlink();
   entries_.clear();
 }
 
@@ -29,6 +26,7 @@ void Continuation::Park(Group* group, absl::string_view name, absl::AnyInvocable
   group_ = group;
   name_ = std::string(name);
   body_ = std::move(body);
+  for (WaitEntry& entry : entries_) entry.list->parked_.Append(entry);
   group_next_ = group->parked_;
   if (group_next_ != nullptr) group_next_->group_prev_ = this;
   group->parked_ = this;

@@ -1,5 +1,6 @@
 #include "core/fiber/continuation.h"
 
+#include <list>
 #include <memory>
 #include <optional>
 #include <string>
@@ -106,7 +107,7 @@ TEST_F(ContinuationTest, LeavesItsListsWhenItIsNotParkedAfterAll) {
   EXPECT_TRUE(a.empty());
 }
 
-TEST_F(ContinuationTest, StandsInLineWithFibers) {
+TEST_F(ContinuationTest, IsWokenAfterFibersOnceItIsParked) {
   Group group(scheduler);
   ParkIn(group, "x", {&a});
   group.Spawn("fiber", [&] {
@@ -116,10 +117,10 @@ TEST_F(ContinuationTest, StandsInLineWithFibers) {
   scheduler.Run(now);
   a.WakeOne();
   scheduler.Run(now);
-  EXPECT_EQ(story, "x");
+  EXPECT_EQ(story, " fiber");
   a.WakeOne();
   scheduler.Run(now);
-  EXPECT_EQ(story, "x fiber");
+  EXPECT_EQ(story, " fiber x");
 }
 
 TEST_F(ContinuationTest, CancellingTheGroupEndsItOnACancelledFiber) {
@@ -298,6 +299,59 @@ TEST_F(ContinuationTest, AHerdDoesNotDelayOtherFibers) {
   while (scheduler.HasRunnable()) scheduler.RunTurn(now, 256);
   EXPECT_LT(story.find('*'), 500u);
   EXPECT_EQ(std::count(story.begin(), story.end(), 'h'), 5000);
+}
+
+TEST_F(ContinuationTest, WakingAHerdStartsOnlyAFewButEmptiesTheList) {
+  Group group(scheduler);
+  std::string expected;
+  {
+    WaitList brief(scheduler);
+    for (int i = 0; i < 5000; ++i) {
+      ParkIn(group, absl::StrCat(i), {&brief, &b});
+      absl::StrAppend(&expected, i == 0 ? "" : " ", i);
+    }
+    Continuation of_a_cache(scheduler);
+    of_a_cache.WaitIn(brief);
+    brief.WakeAll();
+    EXPECT_TRUE(of_a_cache.woken());
+    EXPECT_TRUE(brief.empty());
+    EXPECT_LE(scheduler.fiber_count(), 64u);
+  }
+  b.WakeAll();
+  while (scheduler.HasRunnable()) scheduler.RunTurn(now, 256);
+  EXPECT_EQ(story, expected) << "each once, in order";
+  EXPECT_TRUE(group.empty());
+}
+
+TEST_F(ContinuationTest, AHerdInManyListsIsPacedToo) {
+  Group group(scheduler);
+  std::list<WaitList> lists;
+  for (int i = 0; i < 500; ++i) ParkIn(group, "h", {&lists.emplace_back(scheduler)});
+  for (WaitList& list : lists) list.WakeAll();
+  EXPECT_LE(scheduler.fiber_count(), 64u);
+  scheduler.Run(now);
+  EXPECT_EQ(std::count(story.begin(), story.end(), 'h'), 500);
+}
+
+TEST_F(ContinuationTest, TheOtherListsOfAWokenHerdMayBeDestroyed) {
+  Group group(scheduler);
+  {
+    WaitList other(scheduler);
+    for (int i = 0; i < 500; ++i) ParkIn(group, "h", {&a, &other});
+    a.WakeAll();
+  }
+  scheduler.Run(now);
+  EXPECT_EQ(std::count(story.begin(), story.end(), 'h'), 500);
+}
+
+TEST_F(ContinuationTest, AWokenHerdCanBeCancelled) {
+  Group group(scheduler);
+  for (int i = 0; i < 500; ++i) ParkIn(group, "h", {&a});
+  a.WakeAll();
+  group.Cancel();
+  scheduler.Run(now);
+  EXPECT_EQ(std::count(story.begin(), story.end(), '!'), 500);
+  EXPECT_FALSE(scheduler.HasRunnable());
 }
 
 }  // namespace

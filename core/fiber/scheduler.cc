@@ -10,6 +10,28 @@
 
 namespace konsul::fiber {
 
+void Ring::Unlink() {
+  prev->next = next;
+  next->prev = prev;
+  prev = this;
+  next = this;
+}
+
+void Ring::Append(Ring& entry) {
+  entry.Unlink();
+  entry.prev = prev;
+  entry.next = this;
+  prev->next = &entry;
+  prev = &entry;
+}
+
+void Ring::Splice(Ring& head) {
+  // The two rings become one, which the other head then leaves.
+  std::swap(prev->next, head.prev->next);
+  std::swap(prev, head.prev);
+  head.Unlink();
+}
+
 std::string Fiber::Task() const {
   return path_.empty() ? name_ : absl::StrCat(method_, " ", path_);
 }
@@ -26,7 +48,9 @@ void Scheduler::Run(Instant now, size_t max_switches) {
   KONSUL_CHECK(current_ == nullptr && !running_, "Run() inside Run()");
   running_ = true;
   ExpireDeadlines(now);
-  for (size_t n = 0; n < max_switches && !runnable_.empty(); ++n) {
+  for (size_t n = 0; n < max_switches; ++n) {
+    if (!in_turn_) WakeEvery(herd_);
+    if (runnable_.empty()) break;
     if (policy_ != nullptr && runnable_.size() > 1) {
       const size_t pick = policy_->Pick(runnable_.size());
       std::swap(runnable_.front(), runnable_[pick]);
@@ -69,6 +93,7 @@ void Scheduler::RunTurn(Instant now, size_t max_switches) {
     background_.pop_front();
     Run(now, 1);
   }
+  WakeSome(herd_, kHerdPerTurn);
   in_turn_ = false;
   size_t herd = 0;
   std::erase_if(yielded_, [&](Fiber* fiber) {
@@ -120,7 +145,7 @@ Fiber* Scheduler::Start(absl::string_view name, Group* group, absl::AnyInvocable
 
 void Scheduler::Cancel(Fiber* fiber) {
   fiber->cancelled_ = true;
-  if (fiber->entry_.list != nullptr && !fiber->ignores_cancel_) {
+  if (!fiber->entry_.alone() && !fiber->ignores_cancel_) {
     Unpark(fiber, absl::CancelledError("fiber cancelled"));
   }
 }
@@ -138,13 +163,22 @@ void Scheduler::Park(Fiber* fiber, Instant deadline) {
 }
 
 void Scheduler::Unpark(Fiber* fiber, absl::Status result) {
-  fiber->entry_.list->Remove(&fiber->entry_);
+  fiber->entry_.Unlink();
   HeapRemove(fiber);
   fiber->wait_result_ = std::move(result);
   MakeRunnable(fiber);
 }
 
-void Scheduler::Wake(Waiter* waiter) {
+void Scheduler::WakeSome(Ring& head, size_t most) {
+  for (size_t n = 0; n < most && !head.alone(); ++n) WakeFirst(head);
+}
+
+void Scheduler::WakeEvery(Ring& head) {
+  while (!head.alone()) WakeFirst(head);
+}
+
+void Scheduler::WakeFirst(Ring& head) {
+  Waiter* waiter = static_cast<WaitEntry*>(head.next)->waiter;
   if (waiter->is_fiber_) {
     Unpark(static_cast<Fiber*>(waiter), absl::OkStatus());
   } else {
@@ -214,10 +248,15 @@ void Scheduler::HeapSift(size_t position) {
 }
 
 WaitList::~WaitList() {
-  KONSUL_CHECK(empty(),
-               head_->waiter->is_fiber_ ? static_cast<Fiber*>(head_->waiter)->name()
-                                        : std::string("a continuation"),
-               " still waits here");
+  // A continuation that another list has left for a later turn is still in this one.
+  if (!parked_.alone()) scheduler_.WakeEvery(scheduler_.herd_);
+  KONSUL_CHECK(parked_.alone(), "a continuation still waits here");
+  if (waiting_.alone()) return;
+  const Waiter* waiter = static_cast<WaitEntry*>(waiting_.next)->waiter;
+  KONSUL_CHECK(
+      false,
+      waiter->is_fiber_ ? static_cast<const Fiber*>(waiter)->name() : std::string("a continuation"),
+      " still waits here");
 }
 
 absl::Status WaitList::Wait(Instant deadline) {
@@ -225,7 +264,7 @@ absl::Status WaitList::Wait(Instant deadline) {
   KONSUL_CHECK(fiber != nullptr, "Wait() outside a fiber");
   if (fiber->cancelled_) return absl::CancelledError("fiber cancelled");
   if (scheduler_.Fires(BuggifySite::kSpuriousWake)) return scheduler_.Yield();
-  Append(&fiber->entry_);
+  waiting_.Append(fiber->entry_);
   scheduler_.Park(fiber, deadline);
   return std::move(fiber->wait_result_);
 }
@@ -233,34 +272,25 @@ absl::Status WaitList::Wait(Instant deadline) {
 void WaitList::WaitUncancellable() {
   Fiber* fiber = scheduler_.current_;
   KONSUL_CHECK(fiber != nullptr, "WaitUncancellable() outside a fiber");
-  Append(&fiber->entry_);
+  waiting_.Append(fiber->entry_);
   fiber->ignores_cancel_ = true;
   scheduler_.Park(fiber, Instant::Never());
   fiber->ignores_cancel_ = false;
 }
 
-void WaitList::WakeOne() {
-  if (head_ != nullptr) scheduler_.Wake(head_->waiter);
-}
+void WaitList::WakeOne() { scheduler_.WakeSome(waiting_.alone() ? parked_ : waiting_, 1); }
 
 void WaitList::WakeAll() {
-  while (head_ != nullptr) WakeOne();
-}
-
-void WaitList::Append(WaitEntry* entry) {
-  entry->list = this;
-  entry->prev = tail_;
-  entry->next = nullptr;
-  (tail_ != nullptr ? tail_->next : head_) = entry;
-  tail_ = entry;
-}
-
-void WaitList::Remove(WaitEntry* entry) {
-  (entry->prev != nullptr ? entry->prev->next : head_) = entry->next;
-  (entry->next != nullptr ? entry->next->prev : tail_) = entry->prev;
-  entry->list = nullptr;
-  entry->prev = nullptr;
-  entry->next = nullptr;
+  scheduler_.WakeEvery(waiting_);
+  if (parked_.alone()) return;
+  // The budget is that of the slice, because one change can concern thousands of lists.
+  if (scheduler_.budget_slice_ != scheduler_.switches_) scheduler_.wake_budget_ = kHerdPerTurn;
+  scheduler_.budget_slice_ = scheduler_.switches_;
+  for (; scheduler_.wake_budget_ > 0 && !parked_.alone(); --scheduler_.wake_budget_)
+    scheduler_.WakeFirst(parked_);
+  if (parked_.alone()) return;
+  scheduler_.herd_.Splice(parked_);
+  if (!scheduler_.running_ && scheduler_.wake_hook_) scheduler_.wake_hook_();
 }
 
 Group::~Group() {

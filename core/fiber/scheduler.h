@@ -55,13 +55,29 @@ class Waiter {
   size_t heap_position_ = kNoDeadline;
 };
 
+// A link of a circular list. One link of each ring is its head, and the others are WaitEntries.
+struct Ring {
+  Ring() = default;
+  Ring(const Ring&) = delete;
+  Ring& operator=(const Ring&) = delete;
+
+  bool alone() const { return next == this; }
+  void Unlink();
+  // Of a head: takes the entry from its ring, if it has one.
+  void Append(Ring& entry);
+  // Of a head: takes all entries of another head, in constant time.
+  void Splice(Ring& head);
+
+  Ring* prev = this;
+  Ring* next = this;
+};
+
 // One place in a WaitList. A fiber has one, a continuation as many as it waits in.
-struct WaitEntry {
-  explicit WaitEntry(Waiter* waiter_in) : waiter(waiter_in) {}
+struct WaitEntry : Ring {
+  explicit WaitEntry(Waiter* waiter_in, WaitList* list_in = nullptr)
+      : waiter(waiter_in), list(list_in) {}
   Waiter* const waiter;
-  WaitList* list = nullptr;
-  WaitEntry* prev = nullptr;
-  WaitEntry* next = nullptr;
+  WaitList* const list;  // of a continuation; valid until that is woken or parked
 };
 
 // Which runnable fiber goes next. FIFO when absent; the simulator picks by seed.
@@ -127,7 +143,7 @@ class Scheduler {
   // what arrived meanwhile; and one background fiber has its turn after the others.
   void RunTurn(Instant now, size_t max_switches);
   bool HasRunnable() const {
-    return !runnable_.empty() || !yielded_.empty() || !background_.empty();
+    return !runnable_.empty() || !yielded_.empty() || !background_.empty() || !herd_.alone();
   }
   // The earliest deadline of what is parked; Never() when there is none.
   Instant NextDeadline() const;
@@ -191,7 +207,9 @@ class Scheduler {
   void MakeRunnable(Fiber* fiber) { Queue(fiber, runnable_); }
   void Park(Fiber* fiber, Instant deadline);
   void Unpark(Fiber* fiber, absl::Status result);
-  void Wake(Waiter* waiter);
+  void WakeFirst(Ring& head);
+  void WakeEvery(Ring& head);
+  void WakeSome(Ring& head, size_t most);
   void ExpireDeadlines(Instant now);
 
   static bool HeapBefore(const Waiter* a, const Waiter* b);
@@ -207,10 +225,13 @@ class Scheduler {
   SliceObserver* observer_ = nullptr;
   SliceLog slices_;
   std::deque<Fiber*> runnable_;
-  std::deque<Fiber*> yielded_;     // in this turn; runnable in the next one
-  std::deque<Fiber*> background_;  // runnable one by one, a turn for each
-  std::vector<Waiter*> heap_;      // by (deadline, order of parking)
-  std::vector<Fiber*> all_;  // each fiber knows its position, so that ending one of many is cheap
+  std::deque<Fiber*> yielded_;          // in this turn; runnable in the next one
+  std::deque<Fiber*> background_;       // runnable one by one, a turn for each
+  uint64_t budget_slice_ = UINT64_MAX;  // in which WaitList::WakeAll last woke a parked one
+  size_t wake_budget_ = 0;              // how many more it may wake in that slice
+  Ring herd_;  // parked continuations that WaitList::WakeAll has left for later turns
+  std::vector<Waiter*> heap_;  // by (deadline, order of parking)
+  std::vector<Fiber*> all_;    // each fiber knows its position, so that ending one of many is cheap
   Fiber* current_ = nullptr;
   bool running_ = false;
   bool in_turn_ = false;
@@ -223,8 +244,8 @@ class Scheduler {
 };
 
 // Where fibers and continuations wait to be woken: the primitive from which all others are made.
-// First come, first woken. Owned by whoever owns the condition waited for; must be empty when
-// destroyed.
+// First come, first woken, except that parked continuations come last. Owned by whoever owns the
+// condition waited for; must be empty when destroyed.
 class WaitList {
  public:
   explicit WaitList(Scheduler& scheduler) : scheduler_(scheduler) {}
@@ -240,20 +261,21 @@ class WaitList {
 
   // From any fiber, or from outside on the scheduler's thread. Never suspends.
   void WakeOne();
+  // Empties the list. Its cost does not grow with the parked continuations, because the scheduler
+  // wakes most of a large number later.
   void WakeAll();
 
-  bool empty() const { return head_ == nullptr; }
+  bool empty() const { return waiting_.alone() && parked_.alone(); }
   Scheduler& scheduler() const { return scheduler_; }
 
  private:
   friend class Continuation;
-  friend class Scheduler;
-  void Append(WaitEntry* entry);
-  void Remove(WaitEntry* entry);
 
   Scheduler& scheduler_;
-  WaitEntry* head_ = nullptr;
-  WaitEntry* tail_ = nullptr;
+  // Fibers, and continuations that their owners still have. Caches test Continuation::woken to see
+  // whether they are current, so these are always woken at once.
+  Ring waiting_;
+  Ring parked_;
 };
 
 // Fibers that belong together and end together (structured concurrency): the destructor cancels
