@@ -96,6 +96,14 @@ void JsonWriter::End(char bracket) {
   empty_.pop_back();
   if (!was_empty) NewLine();
   out_.push_back(bracket);
+  if (pace_ == nullptr || out_.size() < paced_ + kPacedBytes) return;
+  paced_ = out_.size();
+  pace_();
+}
+
+void JsonWriter::SetPace(std::function<void()> pace) {
+  pace_ = std::move(pace);
+  paced_ = out_.size();
 }
 
 void JsonWriter::Separate() {
@@ -175,6 +183,7 @@ void JsonWriter::Bytes(absl::string_view bytes) {
 
 std::string JsonWriter::Take() {
   if (pretty_ && empty_.empty()) out_.push_back('\n');
+  paced_ = 0;
   return std::exchange(out_, {});
 }
 

@@ -4,6 +4,7 @@
 #define KONSUL_CORE_RECORD_JSON_WRITER_H_
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <type_traits>
 #include <vector>
@@ -21,6 +22,11 @@ class JsonWriter {
 
   // Shown by records that have Unused{"Namespace"}; empty for the default namespace.
   const std::string& name_space() const { return name_space_; }
+
+  // `pace` is called at the end of an array or object, once in kPacedBytes of text. It may suspend,
+  // if what is being written cannot change meanwhile. Null: nothing is called.
+  static constexpr size_t kPacedBytes = 64 << 10;
+  void SetPace(std::function<void()> pace);
 
   void BeginArray() { Begin('['); }
   void EndArray() { End(']'); }
@@ -59,6 +65,7 @@ class JsonWriter {
   std::string Take();
   // How much that is.
   size_t size() const { return out_.size(); }
+  void Reserve(size_t bytes) { out_.reserve(bytes); }
 
  private:
   void Begin(char bracket);
@@ -72,6 +79,8 @@ class JsonWriter {
   bool after_key_ = false;
   std::vector<bool> empty_;  // of each open array or object: nothing written in it yet
   std::string out_;
+  std::function<void()> pace_;
+  size_t paced_ = 0;  // the size of the text when `pace_` was set or last called
 };
 
 }  // namespace konsul::record
