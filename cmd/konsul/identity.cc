@@ -28,23 +28,22 @@ std::string ProgramPath() {
 IdentityProgram::IdentityProgram(const env::Env& env, env::Programs& programs)
     : clock_(env.clock), programs_(programs), path_(ProgramPath()), finished_(env.scheduler) {}
 
-absl::StatusOr<std::string> IdentityProgram::Run(Purpose purpose, std::string request,
-                                                 Duration timeout) {
+absl::StatusOr<std::string> IdentityProgram::Run(Purpose purpose, const std::string& method,
+                                                 std::string request, Duration timeout) {
   Lane& lane = purpose == Purpose::kLogin ? logins_ : syncs_;
   absl::Status admitted = absl::DeadlineExceededError("");
-  if (lane.waiting < kWaitingMax) {
+  if (lane.waiting < kWaitingMax || lane.HasRoomFor(method)) {
     ++lane.waiting;
-    admitted =
-        finished_.Await([&] { return lane.running < lane.running_max; }, clock_.Now() + kWaitMax);
+    admitted = finished_.Await([&] { return lane.HasRoomFor(method); }, clock_.Now() + kWaitMax);
     --lane.waiting;
   }
   if (absl::IsDeadlineExceeded(admitted))
     return absl::ResourceExhaustedError("too many LDAP and SAML logins are in progress; try again");
   if (!admitted.ok()) return admitted;
-  ++lane.running;
+  const auto slot = lane.running.insert(method);
   absl::StatusOr<env::ProgramEnd> end = programs_.Run(
       {path_}, env::Programs::kWrittenMax, clock_.Now() + timeout, {.input = std::move(request)});
-  --lane.running;
+  lane.running.erase(slot);
   finished_.NotifyAll();
   if (absl::IsCancelled(end.status()) || absl::IsDeadlineExceeded(end.status()))
     return end.status();

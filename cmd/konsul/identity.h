@@ -3,6 +3,7 @@
 #define KONSUL_CMD_KONSUL_IDENTITY_H_
 
 #include <cstddef>
+#include <set>
 #include <string>
 
 #include "core/env/env.h"
@@ -17,11 +18,18 @@ class IdentityProgram final : public env::IdentityHelper {
  public:
   IdentityProgram(const env::Env& env, env::Programs& programs);
 
-  absl::StatusOr<std::string> Run(Purpose purpose, std::string request, Duration timeout) override;
+  absl::StatusOr<std::string> Run(Purpose purpose, const std::string& method, std::string request,
+                                  Duration timeout) override;
 
  private:
   struct Lane {
-    size_t running_max = 0, running = 0, waiting = 0;
+    // Beyond the limit lies a reserve of the same size, with one slot for each other method.
+    bool HasRoomFor(const std::string& method) const {
+      return running.size() < (running.contains(method) ? running_max : 2 * running_max);
+    }
+
+    size_t running_max = 0, waiting = 0;
+    std::multiset<std::string> running = {};  // the method of each process
   };
 
   const env::Clock& clock_;

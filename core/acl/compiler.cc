@@ -269,7 +269,7 @@ absl::StatusOr<Rights> Compiler::Parse(const Grants& grants, const Rights* previ
         std::make_shared<Parsed>(Parsed{digest, std::make_shared<const Rules>(*std::move(rules))});
     if (confined) parsed->confined = Confined(*parsed->whole);  // here, where it is paced
     rights.parts.push_back({label, name_space, confined, parsed});
-    parsed_.Put(digest, parsed, weight);
+    parsed_.Put(digest, parsed, weight, confined ? name_space : "");
   }
   return rights;
 }

@@ -23,12 +23,13 @@ absl::Status ErrorIn(const json::value& response) {
 }  // namespace
 
 absl::StatusOr<json::value> RunHelper(api::Node& node, env::IdentityHelper::Purpose purpose,
-                                      json::object request, Duration timeout) {
+                                      const std::string& method, json::object request,
+                                      Duration timeout) {
   env::IdentityHelper* const helper = Runtime::Of(node).options.identity_helper;
   if (helper == nullptr) return absl::FailedPreconditionError("this node has no konsul-identity");
   request["Now"] = std::max<int64_t>(node.env.clock.WallNow().ns / 1'000'000'000, 0);
   KONSUL_ASSIGN_OR_RETURN(const std::string text,
-                          helper->Run(purpose, json::serialize(request), timeout));
+                          helper->Run(purpose, method, json::serialize(request), timeout));
   absl::StatusOr<json::value> response = record::ParseJson(text);
   if (!response.ok()) return absl::FailedPreconditionError("konsul-identity did not return JSON");
   KONSUL_RETURN_IF_ERROR(ErrorIn(*response));

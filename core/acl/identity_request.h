@@ -24,7 +24,8 @@ api::Endpoint SamlMetadataEndpoint();
 // Adds the node's time to `request`. Suspends. Errors are those of IdentityHelper::Run, and the one
 // in the response.
 absl::StatusOr<boost::json::value> RunHelper(api::Node& node, env::IdentityHelper::Purpose purpose,
-                                             boost::json::object request, Duration timeout);
+                                             const std::string& method, boost::json::object request,
+                                             Duration timeout);
 // A person in the helper's response, or the error that is in its place.
 absl::StatusOr<Subject> SubjectOf(const boost::json::value& person);
 

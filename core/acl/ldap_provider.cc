@@ -107,7 +107,7 @@ struct LdapProvider final : SyncingProvider {
     std::vector<std::string> errors;
     for (; errors.size() < urls.size(); server = (server + 1) % urls.size()) {
       request["URL"] = urls[server];
-      absl::StatusOr<json::value> response = RunHelper(node, purpose, request, limit);
+      absl::StatusOr<json::value> response = RunHelper(node, purpose, method_key, request, limit);
       const absl::Status& status = response.status();
       const bool late = absl::IsDeadlineExceeded(status);
       if (!late && !absl::IsUnavailable(status) && !absl::IsOutOfRange(status)) return response;
@@ -119,7 +119,7 @@ struct LdapProvider final : SyncingProvider {
         absl::StrCat("the LDAP directory cannot be used: ", absl::StrJoin(errors, "; ")));
   }
 
-  std::string method;
+  std::string method, method_key;
   std::vector<std::string> urls;
   mutable size_t server = 0;  // so that a sync waits for a dead server once, not for each batch
   json::object settings;      // for the helper, with the defaults
@@ -152,6 +152,7 @@ absl::StatusOr<std::unique_ptr<Provider>> MakeLdapProvider(const AuthMethod& met
                                                            const json::value& config) {
   auto provider = std::make_unique<LdapProvider>();
   provider->method = method.name;
+  provider->method_key = method.Key();
   record::JsonReader reader(config);
   reader.Known({"URLs",
                 "CACert",

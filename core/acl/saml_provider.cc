@@ -133,7 +133,7 @@ struct SamlProvider final : Provider {
   absl::StatusOr<Verified> Check(api::Node& node, const BrowserLogin& login, const std::string& xml,
                                  const SamlIdp& idp) const {
     const absl::StatusOr<json::value> person =
-        RunHelper(node, env::IdentityHelper::Purpose::kLogin,
+        RunHelper(node, env::IdentityHelper::Purpose::kLogin, method,
                   {{"Operation", "saml"},
                    {"Response", absl::Base64Escape(xml)},
                    {"Certificates", json::value_from(idp.certificates)},

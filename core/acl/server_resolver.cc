@@ -25,6 +25,7 @@ struct ShortRead final : state::ReadTxn {
 
   bool exceeded() const { return bytes > (64 << 10); }
   std::optional<absl::string_view> Get(state::Table table, absl::string_view key) const override {
+    if (exceeded()) return std::nullopt;
     const std::optional<absl::string_view> value = tables->Get(table, key);
     bytes += value.value_or("").size();
     return exceeded() ? std::nullopt : value;
@@ -63,6 +64,7 @@ class ServerResolver final : public Resolver {
       failing_ = !Confirm(node_.env.After(kRefreshTimeout)).ok();
       // Every time: a request may have confirmed the tables since the last attempt.
       if (Refuses()) went_down_.WakeAll();
+      ForgetDeleted();
       if (!node_.env.Sleep(failing_ ? interval / 4 : interval).ok()) return;
     }
   }
@@ -91,6 +93,14 @@ class ServerResolver final : public Resolver {
     std::vector<state::WatchIndex::Watch> watches;
     fiber::Continuation outdated;
   };
+
+  // Otherwise short-lived tokens would fill the cache, at about 2 KiB each.
+  void ForgetDeleted() {
+    constexpr size_t kExaminedMax = 256;
+    cache_.Sweep(kExaminedMax, [&](const std::string& secret, const auto& entry) {
+      return entry->outdated.woken() && !FindBySecret(node_, *node_.store.Read(), secret).ok();
+    });
+  }
 
   bool IsDown() const { return node_.env.clock.Now() >= confirmed_ + node_.options.acl.token_ttl; }
   bool Refuses() const {

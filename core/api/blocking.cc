@@ -76,7 +76,7 @@ absl::StatusOr<std::unique_ptr<FrozenTables>> Freeze(Node& node, const ReadOptio
   meta.known_leader = point.known_leader;
   const bool lags = point.age - point.last_contact > kUnreportedLagMax;
   meta.last_contact = lags ? point.age : point.last_contact;
-  auto tables = std::make_unique<FrozenTables>(node.long_reads, node.store);
+  auto tables = std::make_unique<FrozenTables>(node.long_reads, node.store, &node.replies);
   if (blocking != nullptr) tables->BeforeOthersRun([&] { blocking->Watch(watches); });
   const absl::StatusOr<Index> index = query(*tables, watches);
   tables->BeforeOthersRun(nullptr);

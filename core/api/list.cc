@@ -247,7 +247,8 @@ Answer ListReply(const Call& call, std::unique_ptr<FrozenTables> tables, Rows ro
   if (answer.ok()) {
     writer.Keep(answer->stream == nullptr
                     ? std::optional((call.caller.filtered ? kFiltered : kWhole) + answer->body)
-                    : std::nullopt);
+                    : std::nullopt,
+                call.caller.name_space);
   }
   return answer;
 }

@@ -60,6 +60,16 @@ struct Rows {
 // written into memory, if there is room for it.
 Answer ListReply(const Call& call, std::unique_ptr<FrozenTables> tables, Rows rows);
 
+// For a Rows::Write whose record is made of many rows. Suspends; returns the status of `tables`.
+template <typename Record>
+absl::Status WritePaced(const FrozenTables& tables, const Record& record,
+                        record::JsonWriter& json) {
+  json.SetPace([&tables] { tables.Work(record::JsonWriter::kPacedBytes).IgnoreError(); });
+  record::WriteJson(record, json);
+  json.SetPace(nullptr);
+  return tables.status();
+}
+
 // For rows that are readable with the resource that their `member` names.
 template <typename Record>
 Rows::Visible VisibleBy(Resource resource, std::string Record::* member) {

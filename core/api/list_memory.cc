@@ -19,11 +19,11 @@ absl::Status ListMemory::AwaitWriter(absl::string_view name) {
   return status;
 }
 
-void ListMemory::Keep(const std::string& name, std::optional<std::string> list) {
+void ListMemory::Writer::Keep(std::optional<std::string> list, absl::string_view name_space) {
   constexpr size_t kOverhead = 160;
-  KONSUL_CHECK(lists_.Find(name) == nullptr, name, " was written twice");
-  const size_t bytes = kOverhead + name.size() + (list ? list->size() : 0);
-  lists_.Put(name, std::move(list), bytes);
+  KONSUL_CHECK(memory_.Find(name_) == nullptr, name_, " was written twice");
+  const size_t bytes = kOverhead + name_.size() + (list ? list->size() : 0);
+  memory_.lists_.Put(name_, std::move(list), bytes, name_space);
 }
 
 ListMemory::Writer::Writer(ListMemory& memory, std::string name)

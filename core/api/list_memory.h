@@ -44,7 +44,7 @@ class ListMemory {
     Writer(const Writer&) = delete;
     Writer& operator=(const Writer&) = delete;
     // It is complete, or too long: then nothing.
-    void Keep(std::optional<std::string> list) { memory_.Keep(name_, std::move(list)); }
+    void Keep(std::optional<std::string> list, absl::string_view name_space);
 
    private:
     ListMemory& memory_;
@@ -52,8 +52,6 @@ class ListMemory {
   };
 
  private:
-  void Keep(const std::string& name, std::optional<std::string> list);
-
   fiber::Scheduler& scheduler_;
   std::map<std::string, fiber::WaitList, std::less<>> writers_;  // by list: who waits for them
   Lru<std::optional<std::string>> lists_{kBytesMax};

@@ -4,11 +4,11 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "core/api/reserve.h"
 #include "core/api/segments.h"
 #include "core/base/check.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
+#include "core/http/reserve.h"
 
 namespace konsul::api {
 
@@ -30,10 +30,9 @@ void LongReads::Count(size_t bytes) {
 }
 
 absl::Status LongReads::Enter(const state::TableStore* owner) {
-  if (replies_.full()) return replies_.Full();
   const auto own = open_by_owner_.find(owner);
   // It does not queue behind other namespaces.
-  if (!FitsReserve(options_.most, open_, own == open_by_owner_.end() ? 0 : own->second))
+  if (!http::FitsReserve(options_.most, open_, own == open_by_owner_.end() ? 0 : own->second))
     KONSUL_RETURN_IF_ERROR(AwaitRoom());
   ++open_;
   ++open_by_owner_[owner];
@@ -98,7 +97,7 @@ void FrozenTables::EndIfPausedTooLong() {
 const absl::Status& FrozenTables::BecomeLong() const {
   if (long_ || !status_.ok()) return status_;
   if (before_) std::exchange(before_, nullptr)();
-  status_ = reads_.Enter(owner_);
+  status_ = replies_ != nullptr && replies_->full() ? replies_->Full() : reads_.Enter(owner_);
   long_ = status_.ok();
   return status_;
 }

@@ -18,6 +18,7 @@
 #include "core/env/env.h"
 #include "core/fiber/scheduler.h"
 #include "core/http/reply_memory.h"
+#include "core/state/pace.h"
 #include "core/state/table_store.h"
 
 namespace konsul::api {
@@ -46,8 +47,8 @@ class LongReads {
     Duration client_pause = 1s;
   };
 
-  LongReads(const env::Env& env, const Options& options, http::ReplyMemory& replies)
-      : env_(env), options_(options), replies_(replies), left_(env.scheduler) {}
+  LongReads(const env::Env& env, const Options& options)
+      : env_(env), options_(options), left_(env.scheduler) {}
 
   const Options& options() const { return options_; }
   size_t open() const { return open_; }
@@ -56,11 +57,14 @@ class LongReads {
   absl::Status AwaitTurn();
   // After work on a row of so many bytes that was read before: suspends as AwaitTurn does.
   absl::Status Work(size_t bytes);
+  // For code that knows nothing of the scheduler.
+  state::Pace BackgroundPace() const {
+    return {state::Pace::kRowsPerTurnMax, [this] { return env_.scheduler.YieldInBackground(); }};
+  }
 
  private:
   friend class FrozenTables;
-  // Suspends until there is room for one more. ResourceExhausted when there is none for long, and
-  // when clients have not taken what was read for them.
+  // Suspends until there is room for one more. ResourceExhausted when there is none for long.
   absl::Status Enter(const state::TableStore* owner);
   absl::Status AwaitRoom();
   void Leave(const state::TableStore* owner);
@@ -70,7 +74,6 @@ class LongReads {
 
   const env::Env env_;
   const Options options_;
-  http::ReplyMemory& replies_;
   size_t open_ = 0;
   // Of each namespace, by its tables; never iterated.
   std::map<const state::TableStore*, size_t> open_by_owner_;
@@ -85,8 +88,10 @@ class LongReads {
 // run; the first time, it becomes one of the long reads. For one fiber at a time.
 class FrozenTables final : public state::ReadTxn {
  public:
-  FrozenTables(LongReads& reads, state::TableStore& store)
+  // A read for a response passes `replies`: it cannot become long while that memory is full.
+  FrozenTables(LongReads& reads, state::TableStore& store, http::ReplyMemory* replies = nullptr)
       : reads_(reads),
+        replies_(replies),
         owner_(&store),
         tables_(store.Freeze()),
         room_(reads.options().piece_bytes / 2) {}
@@ -127,6 +132,7 @@ class FrozenTables final : public state::ReadTxn {
   void Count(absl::string_view key, absl::string_view value) const;
 
   LongReads& reads_;
+  http::ReplyMemory* const replies_;
   const state::TableStore* const owner_;
   std::unique_ptr<state::ReadTxn> tables_;  // null: ended
   std::optional<std::list<FrozenTables*>::iterator> paused_;

@@ -7,13 +7,11 @@ namespace konsul::api {
 struct Node::Shared {
   Shared(const env::Env& env, Options options_in)
       : options(std::move(options_in)),
-        replies(options.reply_bytes_max),
-        long_reads(env, options.long_reads, replies),
+        long_reads(env, options.long_reads),
         lists(env.scheduler),
         ids(env) {}
 
   Options options;
-  http::ReplyMemory replies;
   LongReads long_reads;
   ListMemory lists;
   IdSource ids;
@@ -35,7 +33,7 @@ Node::Node(const env::Env& env_in, const Parts& parts, Options options_in)
       process(parts.process),
       blocking(env, parts.watches),
       streams(env, parts.changes, options.streams),
-      replies(shared->replies),
+      replies(options.reply_bytes_max),
       long_reads(shared->long_reads),
       lists(shared->lists),
       ids(shared->ids),
@@ -56,7 +54,7 @@ Node::Node(Node& root_in, const Parts& parts, std::string name_space_in, uint64_
       process(parts.process),
       blocking(env, parts.watches, root.blocking),
       streams(env, parts.changes, options.streams, root.streams.counts),
-      replies(root.replies),
+      replies(root.replies, name_space),
       long_reads(root.long_reads),
       lists(root.lists),
       ids(root.ids),

@@ -157,7 +157,7 @@ struct Node {
   AgentProcess& process;
   Blocking blocking;
   Streams streams;
-  http::ReplyMemory& replies;
+  http::ReplyMemory replies;
   LongReads& long_reads;
   ListMemory& lists;
   IdSource& ids;

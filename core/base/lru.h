@@ -1,5 +1,6 @@
 // A cache that evicts the least recently used entries once their total weight exceeds a limit.
-// Owns its values; never suspends. It cannot be iterated, so hash order has no effect.
+// While one owner holds more than half, only its entries are evicted. Owns its values; never
+// suspends. Hash order has no effect.
 #ifndef KONSUL_CORE_BASE_LRU_H_
 #define KONSUL_CORE_BASE_LRU_H_
 
@@ -10,6 +11,7 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "absl/strings/string_view.h"
+#include "core/base/holdings.h"
 
 namespace konsul {
 
@@ -24,16 +26,20 @@ class Lru {
   Value* Find(absl::string_view key) {
     const auto found = by_key_.find(key);
     if (found == by_key_.end()) return nullptr;
+    if (next_swept_ == found->second) ++next_swept_;
     entries_.splice(entries_.begin(), entries_, found->second);
     return &found->second->value;
   }
 
-  void Put(absl::string_view key, Value value, size_t weight = 1) {
+  void Put(absl::string_view key, Value value, size_t weight = 1, absl::string_view owner = "") {
     Erase(key);
-    entries_.push_front({std::string(key), std::move(value), weight});
+    entries_.push_front({std::string(key), std::move(value), weight, std::string(owner)});
     by_key_[entries_.front().key] = entries_.begin();
-    weight_ += weight;
-    while (weight_ > weight_max_) Erase(entries_.back().key);
+    holdings_.Add(owner, weight);
+    while (holdings_.total() > weight_max_) {
+      while (holdings_.Spares(entries_.back().owner)) Find(entries_.back().key);
+      Erase(entries_.back().key);
+    }
   }
 
   void Erase(absl::string_view key) {
@@ -41,8 +47,21 @@ class Lru {
     if (found == by_key_.end()) return;
     const auto entry = found->second;
     by_key_.erase(found);
-    weight_ -= entry->weight;
+    if (next_swept_ == entry) ++next_swept_;
+    holdings_.Remove(entry->owner, entry->weight);
     entries_.erase(entry);
+  }
+
+  // Examines up to `most` entries, starting where the last call ended, and erases those for which
+  // `is_obsolete(key, value)` holds.
+  template <typename Predicate>
+  void Sweep(size_t most, Predicate is_obsolete) {
+    if (next_swept_ == entries_.end()) next_swept_ = entries_.begin();
+    for (size_t n = 0; n < most && next_swept_ != entries_.end(); ++n) {
+      const Entry& entry = *next_swept_;
+      ++next_swept_;
+      if (is_obsolete(entry.key, entry.value)) Erase(entry.key);
+    }
   }
 
   size_t size() const { return entries_.size(); }
@@ -52,11 +71,13 @@ class Lru {
     std::string key;
     Value value;
     size_t weight;
+    std::string owner;
   };
 
   const size_t weight_max_;
-  size_t weight_ = 0;
+  Holdings holdings_;
   std::list<Entry> entries_;  // most recently used first
+  typename std::list<Entry>::iterator next_swept_ = entries_.end();
   absl::flat_hash_map<absl::string_view, typename std::list<Entry>::iterator> by_key_;
 };
 

@@ -76,7 +76,8 @@ absl::Status View::Open(api::Query query) {
 
 absl::Status View::Refresh(api::Query query) {
   // Nothing suspends between these statements, so the changes lead exactly to the tables.
-  tables_ = std::make_unique<api::FrozenTables>(call_.node.long_reads, call_.node.store);
+  tables_ = std::make_unique<api::FrozenTables>(call_.node.long_reads, call_.node.store,
+                                                &call_.node.replies);
   KONSUL_RETURN_IF_ERROR(summaries_->Update(*tables_));
   // The tables may have advanced while this request waited for the mutex.
   state::WatchSet unwatched(false);

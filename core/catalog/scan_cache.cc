@@ -183,7 +183,8 @@ absl::StatusOr<ScanCache::Snapshot> ScanCache::Read(api::Call& call, api::Query 
 absl::StatusOr<ScanCache::Snapshot> ScanCache::Refresh(api::Call& call, api::Query query,
                                                        const Scan& scan, Entry& entry) {
   // Nothing suspends between these statements, so the log leads exactly to the tables.
-  auto tables = std::make_unique<FrozenTables>(call.node.long_reads, call.node.store);
+  auto tables =
+      std::make_unique<FrozenTables>(call.node.long_reads, call.node.store, &call.node.replies);
   std::optional<FrozenTables> all;
   if (api::IsRestricted(call.caller)) all.emplace(call.node.long_reads, *call.caller.segment->all);
   const uint64_t last = end(), epoch = epoch_;

@@ -20,8 +20,9 @@ class IdentityHelper {
   // Request and response are JSON (cmd/konsul-identity/main.cc). Suspends. `timeout` starts when
   // the request leaves the queue. ResourceExhausted: too many requests. FailedPrecondition: the
   // helper is missing or failed. DeadlineExceeded, Cancelled. No error contains the request.
-  virtual absl::StatusOr<std::string> Run(Purpose purpose, std::string request,
-                                          Duration timeout) = 0;
+  // `method` is the auth method's key: one method cannot keep the others from running.
+  virtual absl::StatusOr<std::string> Run(Purpose purpose, const std::string& method,
+                                          std::string request, Duration timeout) = 0;
 };
 
 }  // namespace konsul::env

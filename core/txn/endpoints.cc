@@ -79,7 +79,7 @@ absl::Status CheckLimits(const Call& call, const Txn& txn) {
 
 // Before it enters the log.
 absl::StatusOr<size_t> CheckResults(api::Node& node, const Txn& txn) {
-  const api::FrozenTables tables(node.long_reads, node.store);
+  const api::FrozenTables tables(node.long_reads, node.store, &node.replies);
   const absl::StatusOr<size_t> bytes = CheckResults(tables, txn);
   KONSUL_RETURN_IF_ERROR(tables.status());
   return bytes;

@@ -313,7 +313,7 @@ TEST_F(LongReadsTest, WhoseTurnDoesNotComeIsToldToTryAgain) {
 }
 
 TEST_F(LongReadsTest, AnotherNamespaceDoesNotQueueBehindOneThatHasAll) {
-  api::LongReads reads(node_.env, {.most = 16}, node_.replies);
+  api::LongReads reads(node_.env, {.most = 16});
   state::ScopedStore greedy(node_.store, 1), other(node_.store, 2);
   std::list<api::FrozenTables> open;
   const auto read = [&](state::TableStore& store) {
@@ -380,6 +380,27 @@ TEST_F(LongReadsTest, PagesCountAsReplyMemoryWhileTheyAreRead) {
     EXPECT_EQ(Ask(ask).status, 429) << ask;
   }
   EXPECT_EQ(node_.replies.used(), 0u);
+}
+
+TEST_F(LongReadsTest, SlowClientsOfOneNamespaceLeaveRoomForOthers) {
+  PutMany(100);
+  http::ReplyMemory greedy(node_.replies, "greedy"), other(node_.replies, "other");
+  const http::ReplyMemory::Part untaken(greedy, http::ReplyMemory::kDefaultBytes);
+  EXPECT_TRUE(greedy.full());
+  EXPECT_GT(BodyOf(Ask("GET /v1/kv/big/?recurse")).size(), 100'000u);
+  {
+    const http::ReplyMemory::Part share(node_.replies, http::ReplyMemory::kDefaultBytes / 16);
+    EXPECT_EQ(Ask("GET /v1/kv/big/?recurse").status, 429);
+    EXPECT_FALSE(other.full());
+    const http::ReplyMemory::Part rest(other, http::ReplyMemory::kDefaultBytes / 16);
+    EXPECT_TRUE(http::ReplyMemory(node_.replies, "third").full()) << "the reserve has a limit";
+  }
+  EXPECT_FALSE(other.full());
+}
+
+TEST_F(LongReadsTest, FullReplyMemoryDoesNotStopBackgroundTasks) {
+  const http::ReplyMemory::Part untaken(node_.replies, 2 * http::ReplyMemory::kDefaultBytes);
+  EXPECT_TRUE(api::FrozenTables(node_.long_reads, node_.store).BecomeLong().ok());
 }
 
 TEST_F(LongReadsTest, LargeAnswersAreRefusedWhileClientsTakeNone) {

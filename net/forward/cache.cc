@@ -71,6 +71,14 @@ std::string KeyOf(const http::Request& request) {
   return key;
 }
 
+std::string OwnerOf(const http::Request& request) {
+  std::string owner =
+      absl::StrCat(request.Query("token").value_or(""), "\n", request.Query("ns").value_or(""));
+  for (const char* name : kMeant)
+    absl::StrAppend(&owner, "\n", request.headers.Get(name).value_or(""));
+  return owner;
+}
+
 // Of an answer that can be kept; nothing: it cannot.
 std::optional<uint64_t> IndexOf(const http::Response& answer) {
   uint64_t index = 0;
@@ -106,6 +114,7 @@ struct Cache::Entry {
 
   const std::string key;
   const http::Request request;
+  const std::string owner = OwnerOf(request);
   std::optional<http::Response> answer;  // nothing: not yet, or it is too large
   std::shared_ptr<ServiceCopy> service;  // the answer's body; null: it has its own
   uint64_t index = 0;                    // of the answer; 0: it is an error, for those who waited
@@ -120,6 +129,7 @@ struct Cache::Entry {
   Instant cut_off = Instant::Never();
   bool forgotten = false;  // no longer among the entries
   size_t bytes = 0;
+  size_t weight = 0;  // its part of both limits, in bytes
   Instant used;
   std::list<Entry*>::iterator place;
   fiber::Fiber* fiber = nullptr;  // that keeps it fresh
@@ -413,7 +423,11 @@ void Cache::Resize(Entry& entry) {
   if (entry.answer) entry.bytes += entry.answer->body.size() + entry.answer->headers.text_size();
   if (entry.service != nullptr) entry.bytes += entry.service->bytes();
   bytes_ += entry.bytes;
+  holdings_.Remove(entry.owner, entry.weight);
+  entry.weight = entry.bytes + options_.bytes_max / options_.entries_max;
+  holdings_.Add(entry.owner, entry.weight);
   while (bytes_ > options_.bytes_max || entries_.size() > options_.entries_max) {
+    while (holdings_.Spares(used_.front()->owner)) used_.splice(used_.end(), used_, used_.begin());
     Forget(*used_.front());
   }
 }
@@ -421,6 +435,7 @@ void Cache::Resize(Entry& entry) {
 void Cache::Forget(Entry& entry) {
   if (std::exchange(entry.forgotten, true)) return;
   bytes_ -= entry.bytes;
+  holdings_.Remove(entry.owner, entry.weight);
   used_.erase(entry.place);
   entry.changed.WakeAll();
   if (entry.fiber != nullptr) fibers_.Cancel(entry.fiber);

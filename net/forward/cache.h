@@ -16,6 +16,7 @@
 #include <string>
 
 #include "absl/status/statusor.h"
+#include "core/base/holdings.h"
 #include "core/env/env.h"
 #include "core/fiber/scheduler.h"
 #include "core/http/message.h"
@@ -111,6 +112,7 @@ class Cache {
   std::map<std::string, std::shared_ptr<Entry>> entries_;
   std::list<Entry*> used_;  // the least recently used first
   size_t bytes_ = 0;
+  Holdings holdings_;  // by token and namespace
   fiber::Group fibers_;
 };
 

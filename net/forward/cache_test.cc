@@ -303,6 +303,17 @@ TEST_F(CacheTest, TheLeastRecentlyUsedGoFirst) {
   EXPECT_EQ(cache->bytes(), 0u);
 }
 
+TEST_F(CacheTest, OneTokenOrNamespaceCannotFlushTheOthers) {
+  Stop();
+  Start({.entries_max = 8});
+  for (const char* target : {"/1?cached&ns=modest", "/1?cached&token=modest"}) Get(target);
+  for (int n = 0; n < 30; ++n) Get(absl::StrCat("/", n, "?cached"));
+  EXPECT_EQ(cache->size(), 8u);
+  EXPECT_EQ(Get("/1?cached&ns=modest").answer, "HIT 0 a");
+  EXPECT_EQ(Get("/1?cached&token=modest").answer, "HIT 0 a");
+  EXPECT_EQ(Get("/1?cached").answer, "MISS 0 a");
+}
+
 TEST_F(CacheTest, WhatNobodyAsksForIsForgotten) {
   Get("/s?cached");
   world.RunFor(30min);

@@ -17,6 +17,8 @@ namespace {
 constexpr int kAnswersPerTurn = 64;
 // What a connection may hold however little memory is left: enough for a small request.
 constexpr size_t kAlwaysBytes = 2 * InputBuffer::kSmall;
+// Copying a larger body behind its head would hold the event loop for milliseconds.
+constexpr size_t kCopiedBodyBytesMax = 1 << 20;
 
 }  // namespace
 
@@ -32,10 +34,10 @@ Connection::Connection(Server& server, uint64_t id, std::unique_ptr<env::Stream>
 
 Connection::~Connection() { server_.request_bytes_ -= accounted_; }
 
-bool Connection::MayPark() const {
+bool Connection::MayPark() {
   // Its body is dropped, its head is not.
   const bool small = parser_.head_bytes() <= InputBuffer::kSmall;
-  return server_.MayPark() &&
+  return server_.MayPark(name_space()) &&
          (small || server_.request_bytes_ <= server_.options_.request_bytes_max / 2);
 }
 
@@ -147,6 +149,13 @@ Connection::Next Connection::Answer() {
   Response response = AskHandler();
   request_parked_ = false;
   if (server_.env_.scheduler.cancelled()) return Next::kDone;
+  if (response.parked != nullptr && !server_.HasDescriptorFor(name_space())) {
+    response = Overload(429, absl::StrCat("Too many blocking queries in namespace ", name_space(),
+                                          ": this server is short of file descriptors"));
+    response.close = true;
+    ++server_.stats_.refused;
+    server_.LogRefusal(peer().host, response.body);
+  }
   if (response.parked != nullptr) {
     parser_.request().parked = std::move(response.parked);
     return ParkRequest();
@@ -252,7 +261,7 @@ bool Connection::ServeHttp2() {
   return true;
 }
 
-Connection::Next Connection::Reply(const Response& response) {
+Connection::Next Connection::Reply(Response& response) {
   if (response.status == 101) {
     auto* upgrade = dynamic_cast<Upgrade*>(response.stream.get());
     if (upgrade != nullptr) return SwitchProtocols(response, *upgrade);
@@ -269,12 +278,27 @@ Connection::Next Connection::Reply(const Response& response) {
                   (framing.until_close && !sized) || parser_.streaming();
   framing.keep_alive_10 = parser_.minor_version() == 0;
   framing.date = server_.Date();
-  AppendResponse(response, framing, writer_.pending());
+  writer_.ChargeTo(name_space());
   closes_ = framing.close;
+  if (response.status == 200 && !framing.head_request && response.body.size() > kCopiedBodyBytesMax)
+    return SendUncopied(response, framing);
+  AppendResponse(response, framing, writer_.pending());
   if (!streams || framing.head_request) return EndReply();
   chunked_ = framing.chunked;
   body_ = response.stream;
   return SendBody();
+}
+
+Connection::Next Connection::SendUncopied(Response& response, ResponseFraming framing) {
+  framing.head_request = true;
+  AppendResponse(response, framing, writer_.pending());
+  {
+    ReplyMemory::Part waiting(server_.replies_, response.body.size());
+    waiting.ChargeTo(name_space());
+    if (!writer_.Flush().ok()) return Next::kDone;
+  }
+  writer_.pending().swap(response.body);
+  return EndReply();
 }
 
 Connection::Next Connection::SendBody() {

@@ -37,6 +37,9 @@ class Connection : private BodyReader {
 
   uint64_t id() const { return id_; }
   const env::Endpoint& peer() const { return stream_->peer(); }
+  // Of the latest request; empty for the default namespace. Constant while the connection is
+  // parked.
+  const std::string& name_space() { return parser_.request().name_space; }
 
  private:
   enum class Next { kContinue, kDone, kPark };
@@ -47,7 +50,7 @@ class Connection : private BodyReader {
   // Runs the handler and queues its reply, or parks the request.
   Next Answer();
   // Whether this request may wait, and not only be answered.
-  bool MayPark() const;
+  bool MayPark();
   // Calls the handler, which has to answer now when the request may not wait.
   Response AskHandler();
   // Reads the next piece of an upload.
@@ -57,7 +60,9 @@ class Connection : private BodyReader {
   Next ParkIdle();
   // Takes in what has come for the connection while its request was parked. False: it is over.
   bool Unpark();
-  Next Reply(const Response& response);
+  // Both may take the response's body.
+  Next Reply(Response& response);
+  Next SendUncopied(Response& response, ResponseFraming framing);
   // Sends 101 and leaves the connection to `upgrade`.
   Next SwitchProtocols(const Response& response, Upgrade& upgrade);
   // Passes the connection to ServerOptions::http2 if it began with the preface, and suspends.

@@ -76,7 +76,7 @@ void PackIfWanted(const Request& request, Response& response, Lru<std::string>* 
     response.body = std::string(*known);  // frees the larger buffer
   } else {
     const std::string plain = std::exchange(response.body, Packed(response.body));
-    cache->Put(plain, response.body, plain.size() + response.body.size());
+    cache->Put(plain, response.body, plain.size() + response.body.size(), request.name_space);
   }
   response.headers.Set("Content-Encoding", "gzip");
 }

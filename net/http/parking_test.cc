@@ -53,6 +53,7 @@ class ParkingTest : public ::testing::Test {
   }
   Response Handle(const Request& request) {
     ++handled;
+    request.name_space = std::string(request.Query("ns").value_or(""));
     if (request.path != "/park") return Response::Text(200, request.path);
     auto memory = std::static_pointer_cast<Memory>(request.parked);
     if (memory == nullptr) {
@@ -195,6 +196,36 @@ TEST_F(ParkingTest, TakesADescriptorAllTheSame) {
   EXPECT_EQ(server->parked_count(), 2u);
   Peer c(*this);
   EXPECT_THAT(c.Got(), testing::StartsWith("HTTP/1.1 503 "));
+}
+
+TEST_F(ParkingTest, ANamespaceLeavesDescriptorsToOthers) {
+  options.descriptors_max = 64;
+  Start();
+  constexpr char kGreedy[] = "GET /park?ns=greedy HTTP/1.1\r\nHost: h\r\n\r\n";
+  std::deque<Peer> waiting;
+  for (int i = 0; i < 100; ++i) waiting.emplace_back(*this).Send(kGreedy);
+  EXPECT_EQ(server->parked_count(), 55u);
+  EXPECT_THAT(waiting.back().Got(), testing::StartsWith("HTTP/1.1 429 "));
+  Peer team(*this), plain(*this);
+  team.Send("GET /park?ns=team HTTP/1.1\r\nHost: h\r\n\r\n");
+  plain.Send(kPark);
+  EXPECT_EQ(server->parked_count(), 57u);
+  for (int i = 0; i < 10; ++i) waiting.pop_front();
+  waiting.emplace_back(*this).Send(kGreedy);
+  EXPECT_EQ(server->parked_count(), 48u) << "closed connections make room";
+}
+
+TEST_F(ParkingTest, ANamespaceLeavesWaitingPlacesToOthers) {
+  options.parked_max = 32;
+  Start();
+  std::deque<Peer> waiting;
+  for (const char* name_space : {"greedy", "team"}) {
+    for (int i = 0; i < 40; ++i) {
+      waiting.emplace_back(*this).Send(
+          absl::StrCat("GET /park?ns=", name_space, " HTTP/1.1\r\nHost: h\r\n\r\n"));
+    }
+  }
+  EXPECT_EQ(server->parked_count(), 34u);
 }
 
 TEST_F(ParkingTest, IsAnsweredAtItsDeadline) {

@@ -11,7 +11,8 @@ absl::Status ReplyWriter::Flush() {
   fiber::MutexLock lock(mutex_);
   while (!pending_.empty() && status_.ok()) {
     std::swap(pending_, sending_);
-    const ReplyMemory::Part part(memory_, sending_.size());
+    ReplyMemory::Part part(memory_, sending_.size());
+    if (sending_.size() > ReplyMemory::kSmall) part.ChargeTo(name_space_);
     status_ = stream_.Write(sending_, env_.After(timeout_));
     sending_.clear();
     if (sending_.capacity() > kBatchBytes) std::string().swap(sending_);

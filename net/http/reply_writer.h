@@ -30,6 +30,8 @@ class ReplyWriter {
 
   // Append replies here.
   std::string& pending() { return pending_; }
+  // A batch is charged to the namespace of its last response.
+  void ChargeTo(const std::string& name_space) { name_space_ = name_space; }
 
   // Suspends until all that is pending was written. After an error every call returns that error.
   absl::Status Flush();
@@ -42,6 +44,7 @@ class ReplyWriter {
   env::Stream& stream_;
   Duration timeout_;
   ReplyMemory& memory_;
+  std::string name_space_;
   std::string pending_;
   std::string sending_;
   absl::Status status_;

@@ -67,10 +67,15 @@ absl::Status Server::Serve(std::unique_ptr<env::Listener> listener) {
   }
 }
 
+bool Server::HasDescriptorFor(const std::string& name_space) const {
+  const size_t limit = options_.descriptors_max - options_.descriptors_max / 8;
+  return name_space.empty() || FitsLimitOrReserve(limit, open_.size(), parked_.HeldBy(name_space));
+}
+
 void Server::Admit(std::unique_ptr<env::Stream> stream) {
   const std::string client = stream->peer().host;
   if (open_.size() >= options_.descriptors_max ||
-      open_.size() - parked_ >= options_.connections_max) {
+      open_.size() - parked_.total() >= options_.connections_max) {
     Refuse(std::move(stream), 503, "Too many connections");
     return;
   }
@@ -108,11 +113,11 @@ void Server::Run(std::unique_ptr<Connection> connection) {
 }
 
 void Server::Park(std::unique_ptr<Connection> connection) {
-  ++parked_;
   Connection& parked = *connection;
+  parked_.Add(parked.name_space(), 1);
   connections_.Park(parked.TakeContinuation(), "http parked", parked.park_deadline(),
                     [this, connection = std::move(connection)]() mutable {
-                      --parked_;
+                      parked_.Remove(connection->name_space(), 1);
                       Run(std::move(connection));
                     });
 }

@@ -21,6 +21,7 @@
 #include "core/fiber/scheduler.h"
 #include "core/http/message.h"
 #include "core/http/reply_memory.h"
+#include "core/http/reserve.h"
 #include "net/http/parser.h"
 
 namespace konsul::http {
@@ -91,7 +92,7 @@ class Server {
 
   size_t connection_count() const { return open_.size(); }
   // How many of the connections are parked, so that they have no fiber.
-  size_t parked_count() const { return parked_; }
+  size_t parked_count() const { return parked_.total(); }
   size_t request_bytes() const { return request_bytes_; }
   const ServerStats& stats() const { return stats_; }
   // The Date header of now; empty when switched off.
@@ -105,7 +106,12 @@ class Server {
   // One connection, on a fiber of its own.
   void Run(std::unique_ptr<Connection> connection);
   void Park(std::unique_ptr<Connection> connection);
-  bool MayPark() const { return !stopping_ && parked_ < options_.parked_max; }
+  bool MayPark(absl::string_view name_space) const {
+    return !stopping_ && FitsLimitOrReserve(options_.parked_max, parked_, name_space);
+  }
+  // The last eighth of the descriptors is a reserve (core/http/reserve.h), which only the default
+  // namespace may use up.
+  bool HasDescriptorFor(const std::string& name_space) const;
   void Admit(std::unique_ptr<env::Stream> stream);
   void Refuse(std::unique_ptr<env::Stream> stream, int status, absl::string_view text);
   // Most of those who are refused try again at once: one line tells about all of a minute.
@@ -121,7 +127,7 @@ class Server {
   std::map<uint64_t, Connection*> open_;   // by order of arrival
   std::map<std::string, size_t> per_client_;
   uint64_t next_connection_ = 0;
-  size_t parked_ = 0;
+  Holdings parked_;  // by namespace
   size_t refusing_ = 0;
   ReplyMemory own_replies_;
   ReplyMemory& replies_;

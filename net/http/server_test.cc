@@ -139,6 +139,16 @@ TEST_F(ServerTest, PipelinedRepliesLeaveInOneWrite) {
   EXPECT_EQ(world.network.accepted.at(0)->writes(), 1u);
 }
 
+TEST_F(ServerTest, ALargeResponseKeepsItsPlaceInThePipeline) {
+  const std::string body(2 << 20, 'x');
+  options.limits.body_bytes_max = body.size();
+  Start();
+  Peer peer(*this);
+  peer.Send(absl::StrCat(kGet, "PUT /a HTTP/1.1\r\nHost: h\r\nContent-Length: ", body.size(),
+                         "\r\n\r\n", body, kGet));
+  EXPECT_TRUE(peer.got == Reply("GET /a \n") + Reply("PUT /a " + body + "\n") + Reply("GET /a \n"));
+}
+
 TEST_F(ServerTest, AReplyDoesNotWaitForASlowRequestBehindIt) {
   Start();
   Peer peer(*this);

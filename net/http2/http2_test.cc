@@ -88,6 +88,7 @@ class Http2Test : public ::testing::Test {
 
   Response Handle(const Request& request) {
     ++handled;
+    request.name_space = std::string(request.Query("ns").value_or(""));
     if (request.path == "/throw") ThrowPlanted();
     if (request.path == "/hold") {
       const absl::Status status = open ? absl::OkStatus() : gate.Wait();
@@ -205,6 +206,17 @@ TEST_F(Http2Test, ManyRequestsAreUnderWayAtOnce) {
     EXPECT_TRUE(call->complete());
     EXPECT_EQ(body, "parked");
   }
+}
+
+TEST_F(Http2Test, ANamespaceLeavesWaitingPlacesToOthers) {
+  options.parked_max = 32;
+  Start();
+  for (int i = 0; i < 40; ++i) Begin("/park?ns=greedy");
+  EXPECT_EQ(server->parked_count(), 32u);
+  for (int i = 0; i < 40; ++i) Begin("/park?ns=team");
+  EXPECT_EQ(server->parked_count(), 34u);
+  Open();
+  EXPECT_EQ(server->parked_count(), 0u);
 }
 
 TEST_F(Http2Test, LargeBodiesPassBothWays) {

@@ -14,6 +14,7 @@
 #include "core/fiber/scheduler.h"
 #include "core/http/message.h"
 #include "core/http/reply_memory.h"
+#include "core/http/reserve.h"
 #include "core/http/shares.h"
 #include "net/http2/limits.h"
 
@@ -65,12 +66,14 @@ class Server {
   void Stop(Instant deadline);
 
   size_t connection_count() const { return connections_.size(); }
-  size_t parked_count() const { return parked_; }
+  size_t parked_count() const { return parked_.total(); }
   uint64_t request_count() const { return request_count_; }
 
  private:
   friend class ServerConnection;
-  bool MayPark() const { return !stopping_ && parked_ < options_.parked_max; }
+  bool MayPark(const http::Request& request) const {
+    return !stopping_ && http::FitsLimitOrReserve(options_.parked_max, parked_, request.name_space);
+  }
 
   const env::Env env_;
   const ServerOptions options_;
@@ -78,7 +81,7 @@ class Server {
   http::ReplyMemory own_replies_;
   http::ReplyMemory& replies_;
   bool stopping_ = false;
-  size_t parked_ = 0;
+  Holdings parked_;  // by namespace
   size_t request_bytes_ = 0;
   http::Shares parked_bytes_{"bytes of HTTP/2 blocking queries", options_.request_bytes_max / 2};
   std::map<uint64_t, ServerConnection*> connections_;  // by order of arrival

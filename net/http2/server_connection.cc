@@ -164,16 +164,17 @@ void ServerConnection::Schedule(const std::shared_ptr<Work>& work,
   const size_t waits = reason->woken() ? 0 : 1;
   ++scheduled_;
   waiting_ += waits;
-  server_.parked_ += waits;
-  server_.requests_.Park(std::move(reason), "http2 request", deadline, [this, work, waits] {
-    KONSUL_CHECK(scheduled_ > 0 && waits <= waiting_ && waiting_ <= server_.parked_);
+  server_.parked_.Add(work->request.name_space, waits);
+  auto resume = [this, work, waits, name_space = work->request.name_space] {
+    KONSUL_CHECK(scheduled_ > 0 && waits <= waiting_ && waiting_ <= server_.parked_count());
     waiting_ -= waits;
-    server_.parked_ -= waits;
+    server_.parked_.Remove(name_space, waits);
     if (!work->over) DoWork(work);
     --scheduled_;
     WorkOn();
     work_ended_.WakeAll();
-  });
+  };
+  server_.requests_.Park(std::move(reason), "http2 request", deadline, std::move(resume));
 }
 
 void ServerConnection::DoWork(const std::shared_ptr<Work>& work) {
@@ -203,7 +204,7 @@ absl::Status ServerConnection::TakeSlot(Work& work) {
 
 void ServerConnection::AskHandler(const std::shared_ptr<Work>& work) {
   http::Request& request = work->request;
-  if (request.parked != nullptr) request.parked->answer_now = !server_.MayPark();
+  if (request.parked != nullptr) request.parked->answer_now = !server_.MayPark(request);
   http::Response response = server_.handler_(request);
   const bool may_wait = response.parked != nullptr || response.stream != nullptr;
   const absl::Status room = may_wait ? TakeSlot(*work) : absl::OkStatus();
@@ -240,6 +241,8 @@ void ServerConnection::Reply(const std::shared_ptr<Work>& work, const http::Resp
   std::string().swap(work->received);
   session_.Answer(*work, FieldsOf(response), !no_body);
   if (no_body) return;
+  if (response.stream != nullptr || response.body.size() > http::ReplyMemory::kSmall)
+    work->counted.ChargeTo(work->request.name_space);
   if (response.stream == nullptr) return session_.Send(*work, response.body, true);
   work->body = response.stream;
   SendBody(work);

@@ -64,7 +64,7 @@ class ServerConnection final : private Session::Events {
   // Gives an API client's request its slot, unless it has one. May suspend.
   absl::Status TakeSlot(Work& work);
   bool MayPark(const Work& work) const {
-    return server_.MayPark() && (!server_.options_.for_clients || work.slot.taken());
+    return server_.MayPark(work.request) && (!server_.options_.for_clients || work.slot.taken());
   }
   void AskHandler(const std::shared_ptr<Work>& work);
   void Reply(const std::shared_ptr<Work>& work, const http::Response& response);

@@ -164,7 +164,7 @@ Result Mock::Call(const char* method, std::string target, std::string body, http
   return Match(request);
 }
 
-absl::StatusOr<std::string> Mock::Run(Purpose, std::string request, Duration) {
+absl::StatusOr<std::string> Mock::Run(Purpose, const std::string&, std::string request, Duration) {
   const Result result = Call("RUN", "konsul-identity", std::move(request));
   if (result.status == kHold) return absl::DeadlineExceededError("konsul-identity timed out");
   if (result.status != 0) return absl::FailedPreconditionError(result.body);

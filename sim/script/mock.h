@@ -34,7 +34,8 @@ class Mock final : public env::IdentityHelper,
   absl::Status Add(absl::string_view operands, http::Headers headers);
   absl::StatusOr<Result> Take(absl::string_view pattern);
 
-  absl::StatusOr<std::string> Run(Purpose, std::string request, Duration) override;
+  absl::StatusOr<std::string> Run(Purpose, const std::string&, std::string request,
+                                  Duration) override;
   absl::StatusOr<env::ProgramEnd> Run(const std::vector<std::string>& words, size_t output_max,
                                       Instant, const env::ProgramOptions& options) override;
   absl::StatusOr<std::vector<std::string>> Find(const std::string& host, Instant) override;

@@ -51,11 +51,11 @@ class LdapTest(AclTest):
         self.root.put("/v1/acl/binding-rule", {"AuthMethod": "corp", "BindType": "service", "BindName": name,
                                                "Selector": selector})
 
-    def login(self, name: str, password: str | None = PASSWORD) -> Reply:
+    def login(self, name: str, password: str | None = PASSWORD, method: str = "corp") -> Reply:
         api = Api(self.server.host)
         try:
             return api.request("POST", "/v1/acl/login",
-                               json.dumps({"AuthMethod": "corp", "Username": name, "Password": password}))
+                               json.dumps({"AuthMethod": method, "Username": name, "Password": password}))
         finally:
             api.close()
 
@@ -271,6 +271,8 @@ class Logins(LdapTest):
     def test_a_flood_of_logins_starts_few_processes(self) -> None:
         listener, url = self.silent_server()
         self.configure(URLs=[url])
+        self.root.put("/v1/acl/auth-method", self.method() | {"Name": "other"})
+        self.root.put("/v1/acl/binding-rule", {"AuthMethod": "other", "BindType": "service", "BindName": "a"})
         with concurrent.futures.ThreadPoolExecutor(140) as pool:
             logins = [pool.submit(self.login, "bob") for _ in range(140)]
             self.assert_fails(next(concurrent.futures.as_completed(logins)).result(), 429, "too many")
@@ -278,6 +280,7 @@ class Logins(LdapTest):
             connections = [listener.accept()[0] for _ in range(8)]
             listener.settimeout(0.5)
             self.assertRaises(TimeoutError, listener.accept)
+            self.assertEqual(self.login("bob", method="other").status, 200, "another method is not held up")
             for each in (listener, *connections):
                 each.close()
         self.configure()

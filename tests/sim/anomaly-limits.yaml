@@ -66,6 +66,14 @@ spec:
       ~ . leader.\n.*\n(konsul_recommended_replicas.*\n){256}(#|$)
     GET /v1/anomaly/series
       len . 8000
+    # While other namespaces use up the series, one more still gets 32.
+    PUT /v1/namespace {"Name":"late"}
+    services 1 | late
+    PUT /v1/anomaly/watch/all?ns=late {"Interval":"1s"}
+    sleep 100s
+    GET /v1/anomaly/series?ns=late
+      len . 32 32
+    DELETE /v1/namespace/late
     DELETE /v1/namespace/team
     DELETE /v1/anomaly/watch/all
     sleep 10s

@@ -1,8 +1,7 @@
 #include "core/kv/schema/checker.h"
 
 #include <algorithm>
-#include <functional>
-#include <map>
+#include <set>
 #include <utility>
 
 #include "absl/strings/escaping.h"
@@ -11,6 +10,7 @@
 #include "core/api/execute.h"
 #include "core/api/runtimes.h"
 #include "core/base/check.h"
+#include "core/base/lru.h"
 #include "core/base/status.h"
 #include "core/fiber/mutex.h"
 #include "core/jsonschema/schema.h"
@@ -42,12 +42,16 @@ struct Runtime final : api::Runtime {
     }
   }
 
-  bool used = false;        // a node without schemas has none of their metrics
-  size_t large_values = 0;  // that are being validated
+  // Beyond the limit lies a reserve of the same size, with one slot for each other namespace.
+  bool HasRoomFor(uint64_t scope) const {
+    return large_values.size() < (large_values.contains(scope) ? 1 : 2) * kLargeValuesMax;
+  }
+
+  bool used = false;                     // a node without schemas has none of their metrics
+  std::multiset<uint64_t> large_values;  // the scope of each one that is being validated
   uint64_t large_values_begun = 0;
   fiber::Condition finished;
-  std::map<std::string, jsonschema::Schema, std::less<>> compiled;  // by text
-  size_t bytes = 0;
+  Lru<jsonschema::Schema> compiled{kCacheBytesMax};  // by text
   uint64_t valid = 0, invalid = 0, retried = 0;
 };
 
@@ -87,17 +91,10 @@ jsonschema::Limits Checker::MakeLimits() const {
 
 absl::StatusOr<jsonschema::Schema> Checker::Compile(absl::string_view text) {
   Runtime& runtime = UseRuntime(node_);
-  if (const auto cached = runtime.compiled.find(text); cached != runtime.compiled.end()) {
-    return cached->second;
-  }
+  if (const jsonschema::Schema* cached = runtime.compiled.Find(text)) return *cached;
   KONSUL_ASSIGN_OR_RETURN(const auto document, jsonschema::Parse(text));
   KONSUL_ASSIGN_OR_RETURN(auto schema, jsonschema::Schema::Compile(document, MakeLimits()));
-  const size_t bytes = text.size() + schema.bytes();
-  if (runtime.bytes + bytes > kCacheBytesMax) {
-    runtime.compiled.clear();
-    runtime.bytes = 0;
-  }
-  if (runtime.compiled.emplace(text, schema).second) runtime.bytes += bytes;
+  runtime.compiled.Put(text, schema, text.size() + schema.bytes(), node_.name_space);
   return schema;
 }
 
@@ -117,20 +114,20 @@ absl::Status Checker::CheckAgainst(const Current& schema, absl::string_view key,
   const absl::StatusOr<jsonschema::Schema> compiled = Compile(schema.text);
   Runtime& runtime = UseRuntime(node_);
   const bool large = value.size() > kLargeValueBytes;
-  const bool busy = runtime.large_values > 0;
+  const bool busy = !runtime.large_values.empty();
   const uint64_t begun = runtime.large_values_begun;
   if (large) {
-    const auto has_room = [&] { return runtime.large_values < kLargeValuesMax; };
+    const auto has_room = [&] { return runtime.HasRoomFor(node_.scope); };
     const absl::Status room = runtime.finished.Await(has_room, deadline_);
     if (!room.ok()) return absl::IsDeadlineExceeded(room) ? Overloaded() : room;
-    ++runtime.large_values;
+    runtime.large_values.insert(node_.scope);
     ++runtime.large_values_begun;
   }
   absl::StatusOr<std::vector<jsonschema::Violation>> found =
       compiled.ok() ? compiled->ValidateText(value, MakeLimits()) : compiled.status();
   if (large) {
-    KONSUL_CHECK(runtime.large_values > 0 && runtime.large_values <= kLargeValuesMax);
-    --runtime.large_values;
+    KONSUL_CHECK(runtime.large_values.contains(node_.scope));
+    runtime.large_values.erase(runtime.large_values.find(node_.scope));
     runtime.finished.NotifyAll();
     // Other values took part of its time, so a later attempt may succeed.
     const bool shared = busy || runtime.large_values_begun != begun + 1;

@@ -184,6 +184,7 @@ class ServerModel {
                   "confirmations have stopped");
     }
     script.after_barrier = nullptr;
+    CheckThatDeletedTokensAreDropped();
   }
 
  private:
@@ -342,6 +343,15 @@ class ServerModel {
     held.versions = closure.versions, held.expires = row.expires, held.lapses = lapses_;
     run_.Expect(identity->Watch(*held.watcher) == InstantOf(bench_, row.expires), "wake-up",
                 "a watcher is not woken at the token's expiry");
+  }
+
+  void CheckThatDeletedTokensAreDropped() {
+    bench_.CatchUp();
+    bench_.Sleep(10s);
+    for (const auto& [token, held] : held_) {
+      run_.Expect(Local()[token].exists || held.identity.use_count() == 1, "cache",
+                  "the deleted token ", token, " is still cached");
+    }
   }
 
   void CheckHeld(size_t token, const Held& held) {

@@ -1,10 +1,13 @@
 // The rule for a limit that all namespaces share (docs/reference/limits.md#shares).
-#ifndef KONSUL_CORE_API_RESERVE_H_
-#define KONSUL_CORE_API_RESERVE_H_
+#ifndef KONSUL_CORE_HTTP_RESERVE_H_
+#define KONSUL_CORE_HTTP_RESERVE_H_
 
 #include <cstddef>
 
-namespace konsul::api {
+#include "absl/strings/string_view.h"
+#include "core/base/holdings.h"
+
+namespace konsul::http {
 
 // One namespace may use the whole limit. Beyond it lies a reserve of one eighth, for the namespaces
 // that hold less than half of that.
@@ -17,6 +20,10 @@ constexpr bool FitsLimitOrReserve(size_t limit, size_t used_by_all, size_t used_
   return used_by_all < limit || FitsReserve(limit, used_by_all, used_by_namespace);
 }
 
-}  // namespace konsul::api
+inline bool FitsLimitOrReserve(size_t limit, const Holdings& used, absl::string_view name_space) {
+  return used.total() < limit || FitsReserve(limit, used.total(), used.HeldBy(name_space));
+}
 
-#endif  // KONSUL_CORE_API_RESERVE_H_
+}  // namespace konsul::http
+
+#endif  // KONSUL_CORE_HTTP_RESERVE_H_
