@@ -314,6 +314,7 @@ absl::StatusOr<std::shared_ptr<Places>> Directory::Read(absl::string_view key,
   const absl::string_view datacenter = DatacenterOf(key);
   if (!subscription::IsDelta(answer)) {
     places = std::make_shared<Places>(options_.name_bytes_max, env::Random(random_.Next()));
+    places->mutex.emplace(env_.scheduler);
     // The server shuffles or sorts a plain result; a subscription's is shuffled here.
     places->in_order = kind == Kind::kQuery && !subscription::HasKeys(answer);
     places->by_client = answer.headers.Has("Konsul-Near");
@@ -323,6 +324,11 @@ absl::StatusOr<std::shared_ptr<Places>> Directory::Read(absl::string_view key,
       places->datacenter = absl::StrCat(*peer, kPeerSuffix);
   } else if (places == nullptr) {
     return absl::DataLossError("a delta came instead of a snapshot");
+  }
+  std::optional<fiber::MutexLock> lock;
+  if (places->is_large()) {
+    KONSUL_RETURN_IF_ERROR(places->mutex->Lock());
+    lock.emplace(*places->mutex);
   }
   const bool wan =
       !places->datacenter.empty() && answer.headers.Has("X-Consul-Translate-Addresses");
@@ -350,7 +356,7 @@ void Directory::Keep(const std::string& key, std::unique_ptr<Entry> entry) {
   while (!queue_.empty() &&
          (entries_.size() >= options_.names_max || bytes_ + entry->bytes > options_.bytes_max)) {
     Entry& next = *queue_.front();
-    if (std::exchange(next.asked, false)) {
+    if (holdings_.Spares(NamespaceOf(next.key)) || std::exchange(next.asked, false)) {
       queue_.splice(queue_.end(), queue_, next.place);
     } else {
       Forget(std::string(next.key));
@@ -359,8 +365,13 @@ void Directory::Keep(const std::string& key, std::unique_ptr<Entry> entry) {
   entry->key = key;
   entry->place = queue_.insert(queue_.end(), entry.get());
   bytes_ += entry->bytes;
+  holdings_.Add(NamespaceOf(key), WeightOf(*entry));
   entries_[key] = std::move(entry);
   KONSUL_CHECK(entries_.size() == queue_.size());
+}
+
+size_t Directory::WeightOf(const Entry& entry) const {
+  return entry.bytes + options_.bytes_max / options_.names_max;
 }
 
 void Directory::Forget(const std::string& key) {
@@ -368,6 +379,7 @@ void Directory::Forget(const std::string& key) {
   if (found == entries_.end()) return;
   KONSUL_CHECK(bytes_ >= found->second->bytes);
   bytes_ -= found->second->bytes;
+  holdings_.Remove(NamespaceOf(key), WeightOf(*found->second));
   queue_.erase(found->second->place);
   entries_.erase(found);
   KONSUL_CHECK(entries_.size() == queue_.size() && (!queue_.empty() || bytes_ == 0));

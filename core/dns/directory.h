@@ -20,6 +20,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
+#include "core/base/holdings.h"
 #include "core/base/time.h"
 #include "core/dns/options.h"
 #include "core/dns/places.h"
@@ -71,6 +72,8 @@ class Directory {
                                                std::shared_ptr<Places> places);
   void Keep(const std::string& key, std::unique_ptr<Entry> entry);
   void Forget(const std::string& key);
+  // Both limits in one measure.
+  size_t WeightOf(const Entry& entry) const;
 
   const env::Env env_;
   const http::Handler ask_;
@@ -80,6 +83,7 @@ class Directory {
   // The next to be forgotten first; one that was asked for meanwhile is spared once.
   std::list<Entry*> queue_;
   size_t bytes_ = 0;
+  Holdings holdings_;                                                    // by namespace
   std::map<std::string, std::shared_ptr<Lookup>, std::less<>> lookups_;  // under way
   fiber::Group fibers_;
 };

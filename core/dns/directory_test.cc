@@ -226,6 +226,22 @@ TEST_F(DirectoryTest, AsksEachTimeWhereNothingMayBeStale) {
   EXPECT_EQ(Find("web"), "No cluster leader");
 }
 
+TEST_F(DirectoryTest, OneNamespaceCannotFlushTheOthers) {
+  Start({.names_max = 8});
+  services_["web"] = {"10.0.0.1", 2};
+  EXPECT_EQ(Find("web"), "10.0.0.1");
+  group.Spawn("flood", [&] {
+    for (int n = 0; n < 30; ++n) {
+      services_[absl::StrCat(n)] = {"10.0.0.2", 2};
+      EXPECT_TRUE(
+          directory_->Find(Kind::kService, absl::StrCat(n), env.After(1s), "", "greedy").ok());
+    }
+  });
+  Run();
+  EXPECT_EQ(directory_->names(), 8U);
+  EXPECT_TRUE(IsKnown("web"));
+}
+
 TEST_F(DirectoryTest, ForgetsWhatNobodyAsksForFirst) {
   Start({.names_max = 2});
   for (const char* name : {"a", "b", "c"}) services_[name] = {"10.0.0.1", 2};

@@ -56,9 +56,12 @@ RecordSet& Chosen::Of(Type type) {
   }
 }
 
-InstanceRecords::InstanceRecords(const Places& places, const Naming& naming)
+InstanceRecords::InstanceRecords(const Places& places, const Naming& naming, Pace pace)
     : places_(places), naming_(naming) {
-  for (const Place& place : places.all) Add(place);
+  for (const Place& place : places.all) {
+    pace();
+    Add(place);
+  }
 }
 
 void InstanceRecords::Add(const Place& place) {
@@ -95,21 +98,25 @@ void InstanceRecords::Remove(const Place& place) {
   }
 }
 
-const Chosen& InstanceRecords::WithTag(absl::string_view tag) {
-  if (tag.empty()) return all_;
+const Chosen* InstanceRecords::Find(absl::string_view tag) const {
+  if (tag.empty()) return &all_;
   const auto found = tags_.find(absl::AsciiStrToLower(tag));
-  if (found == tags_.end()) return none_;
-  std::unique_ptr<Chosen>& chosen = found->second.chosen;
-  if (chosen != nullptr) return *chosen;
-  chosen = std::make_unique<Chosen>();
+  return found == tags_.end() ? &none_ : found->second.chosen.get();
+}
+
+const Chosen& InstanceRecords::WithTag(absl::string_view tag, Pace pace) {
+  if (const Chosen* known = Find(tag)) return *known;
+  auto chosen = std::make_unique<Chosen>();
   const auto is_tag = [&](const std::string& each) { return absl::EqualsIgnoreCase(each, tag); };
   for (const Place& place : places_.all) {
+    pace();
     if (absl::c_none_of(place.tags, is_tag)) continue;
     for (const Record& record : RecordsOfInstance(place, naming_)) {
       chosen->Of(record.type()).Add(&records_.at(KeyOf(record)).record);
     }
   }
-  return *chosen;
+  tags_.at(absl::AsciiStrToLower(tag)).chosen = std::move(chosen);
+  return *Find(tag);
 }
 
 }  // namespace konsul::dns

@@ -11,6 +11,7 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "absl/container/node_hash_map.h"
+#include "absl/functional/function_ref.h"
 #include "absl/strings/string_view.h"
 #include "core/dns/message.h"
 #include "core/dns/places.h"
@@ -47,13 +48,19 @@ struct Chosen {
 // Owned by its Places. All tags share the records, so each further tag takes little memory.
 class InstanceRecords final : public Derived {
  public:
-  InstanceRecords(const Places& places, const Naming& naming);
+  // Called for each instance. It may suspend while the places cannot change.
+  using Pace = absl::FunctionRef<void()>;
+  static void Unpaced() {}
+
+  InstanceRecords(const Places& places, const Naming& naming, Pace pace = Unpaced);
 
   void Add(const Place& place) override;
   void Remove(const Place& place) override;
   // Of all instances for an empty tag. Valid until the places change. Only the first call for a tag
   // that exists looks at every instance.
-  const Chosen& WithTag(absl::string_view tag);
+  const Chosen& WithTag(absl::string_view tag, Pace pace = Unpaced);
+  // The same, or null if that would look at every instance.
+  const Chosen* Find(absl::string_view tag) const;
 
  private:
   struct Shared {

@@ -197,6 +197,9 @@ void Places::Put(std::string key, Place place) {
   }
   bytes += size;
   if (!place.key.empty()) positions_[place.key] = all.size();
+  // Moving many places to a larger buffer would stall the event loop. Untouched pages cost nothing.
+  constexpr size_t kMany = 4096;
+  if (all.size() == kMany) all.reserve(8 * kMany);
   all.push_back(std::move(place));
   for (const auto& each : derived) {
     if (each != nullptr) each->Add(all.back());

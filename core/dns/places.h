@@ -16,6 +16,7 @@
 #include "absl/strings/string_view.h"
 #include "core/client/view.h"
 #include "core/env/random.h"
+#include "core/fiber/mutex.h"
 #include "core/record/field.h"
 
 namespace konsul::dns {
@@ -76,6 +77,12 @@ class Places final : public subscription::View<Place> {
   // Whether it is a subset that has shrunk so much that a new one should be drawn.
   bool depleted() const { return is_subset_ && bytes < bytes_max_ / 2; }
 
+  // More places than are turned into records in one time slice.
+  static constexpr size_t kPerTurn = 256;
+  bool is_large() const { return all.size() > kPerTurn; }
+
+  // Held while large places are updated, and while records are made of them.
+  mutable std::optional<fiber::Mutex> mutex;
   std::vector<Place> all;
   bool in_order = false;             // the best first
   bool by_client = false;            // that order depends on the client's address

@@ -238,7 +238,9 @@ absl::StatusOr<Rcode> Zone::Apex(Question& question, const Name& domain) {
   KONSUL_ASSIGN_OR_RETURN(const auto servers,
                           directory_.Find(Kind::kService, kServers, question.deadline));
   if (servers == nullptr) return Rcode::kNoError;
-  AddSome(question, RecordsOf(*servers, "", domain, true).ns.records, kNameServersMax);
+  KONSUL_ASSIGN_OR_RETURN(const Chosen* records,
+                          RecordsOf(*servers, "", domain, question.deadline, true));
+  AddSome(question, records->ns.records, kNameServersMax);
   return Rcode::kNoError;
 }
 
@@ -259,9 +261,14 @@ absl::StatusOr<Rcode> Zone::Service(Question& question, const Name& domain, Kind
   if (plain && question.query.type == Type::kTxt && options_.service_meta_txt)
     kind = Kind::kWithMeta;
   KONSUL_ASSIGN_OR_RETURN(auto places, find(kind));
-  if (plain && options_.critical_as_last_resort &&
-      (places == nullptr || RecordsOf(*places, tag, domain).empty())) {
-    KONSUL_ASSIGN_OR_RETURN(places, find(Kind::kAnyHealth));
+  if (plain && options_.critical_as_last_resort) {
+    const Chosen* healthy = nullptr;
+    if (places != nullptr) {
+      KONSUL_ASSIGN_OR_RETURN(healthy, RecordsOf(*places, tag, domain, question.deadline));
+    }
+    if (healthy == nullptr || healthy->empty()) {
+      KONSUL_ASSIGN_OR_RETURN(places, find(Kind::kAnyHealth));
+    }
   }
   // Below "_tcp" there may be services.
   if (places == nullptr) return IsMarked(name) ? Rcode::kNoError : Rcode::kNxDomain;
@@ -288,7 +295,8 @@ absl::StatusOr<Rcode> Zone::PreparedQuery(Question& question, const Name& domain
 
 absl::StatusOr<Rcode> Zone::Instances(Question& question, const Name& domain, const Places& places,
                                       absl::string_view tag) {
-  const Chosen& records = RecordsOf(places, tag, domain);
+  KONSUL_ASSIGN_OR_RETURN(const Chosen* chosen, RecordsOf(places, tag, domain, question.deadline));
+  const Chosen& records = *chosen;
   if (records.empty()) return Rcode::kNxDomain;
   question.in_order = places.in_order;
   if (question.query.type == Type::kSrv) {

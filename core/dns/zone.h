@@ -71,9 +71,11 @@ class Zone {
   absl::StatusOr<Rcode> AddAlias(Question& question, const Record& alias);
 
   // zone_records.cc
-  // Those of the instances with the tag, or of all, valid until the next suspension.
-  const Chosen& RecordsOf(const Places& places, absl::string_view tag, const Name& domain,
-                          bool name_servers = false) const;
+  // Those of the instances with the tag, or of all, valid until the next suspension. The first call
+  // for large places suspends, and treats `deadline` as Directory::Find does.
+  absl::StatusOr<const Chosen*> RecordsOf(const Places& places, absl::string_view tag,
+                                          const Name& domain, Instant deadline,
+                                          bool name_servers = false) const;
   Naming NamingOf(const Name& domain, uint32_t ttl, const std::string& datacenter = "") const;
   // A copy of an SRV record with the addresses of its target, if that is a node or service of this
   // zone.

@@ -1,4 +1,5 @@
 // Records that the zone makes itself or completes.
+#include <optional>
 #include <set>
 
 #include "absl/strings/ascii.h"
@@ -42,10 +43,27 @@ Naming Zone::NamingOf(const Name& domain, uint32_t ttl, const std::string& datac
           options_.node_meta_txt, options_.node_ttl};
 }
 
-const Chosen& Zone::RecordsOf(const Places& places, absl::string_view tag, const Name& domain,
-                              bool name_servers) const {
+absl::StatusOr<const Chosen*> Zone::RecordsOf(const Places& places, absl::string_view tag,
+                                              const Name& domain, Instant deadline,
+                                              bool name_servers) const {
   const auto slot = static_cast<size_t>(2 * (&domain - domains_.data()) + (name_servers ? 1 : 0));
   std::unique_ptr<Derived>& records = places.derived.at(slot);
+  if (records != nullptr) {
+    if (const Chosen* known = static_cast<InstanceRecords&>(*records).Find(tag)) return known;
+  }
+  std::optional<fiber::MutexLock> lock;
+  if (places.is_large()) {
+    if (deadline == Instant::Past()) return absl::AbortedError("the records have to be made");
+    KONSUL_RETURN_IF_ERROR(places.mutex->Lock(deadline));
+    lock.emplace(*places.mutex);
+    if (places.all.empty()) return absl::UnavailableError("the instances have just changed");
+  }
+  size_t visited = 0;
+  const auto pace = [&] {
+    ++visited;
+    // A cancelled fiber finishes without further pauses.
+    if (lock && visited % Places::kPerTurn == 0) env_.scheduler.YieldInBackground().IgnoreError();
+  };
   if (records == nullptr) {
     const std::string& name =
         places.destination.empty() ? places.all.front().service : places.destination;
@@ -53,9 +71,9 @@ const Chosen& Zone::RecordsOf(const Places& places, absl::string_view tag, const
     Naming naming = NamingOf(domain, ttl, places.datacenter);
     naming.name_servers = name_servers;
     naming.name_space = places.name_space;
-    records = std::make_unique<InstanceRecords>(places, naming);
+    records = std::make_unique<InstanceRecords>(places, naming, pace);
   }
-  return static_cast<InstanceRecords&>(*records).WithTag(tag);
+  return &static_cast<InstanceRecords&>(*records).WithTag(tag, pace);
 }
 
 uint32_t Zone::TtlOf(absl::string_view service) const {

@@ -93,6 +93,47 @@ TEST_F(ZoneTest, SendsAsManyInstancesByTcpAsThereIsRoomFor) {
   }
 }
 
+// Each lookup after the first removes one instance, while the first question still makes records.
+TEST_F(ZoneTest, ALargeServiceTakesManyTurnsAndMissesNoChange) {
+  constexpr size_t kInstances = 3000, kQuestions = 40;
+  size_t lookups = 0;
+  zone_.emplace(env, Options{.directory = {.allow_stale = false}}, [&](const http::Request&) {
+    std::string list = absl::StrCat("null,\"", lookups, "\"");
+    for (size_t i = 1; lookups == 0 && i <= kInstances; ++i) {
+      absl::StrAppend(&list, R"(,{"Node":{"Node":"n)", i, R"(","Address":"10.0.)", i / 256, ".",
+                      i % 256, R"("},"Service":{"Service":"web","Tags":["v1"]},"Checks":[]},")", i,
+                      "\"");
+    }
+    http::Response response = http::Response::Json(200, absl::StrCat("[", list, "]"));
+    response.headers.Set(subscription::kCursorHeader, "c");
+    if (lookups > 0) response.headers.Set(subscription::kDeltaHeader, "c");
+    ++lookups;
+    return response;
+  });
+  const auto count = [&](const char* question) -> size_t {
+    const std::string answer =
+        zone_->Answer(*ReadQuery(Ask(question)), Transport::kTcp, env.After(1s)).value();
+    return static_cast<unsigned char>(answer[6]) * 256U + static_cast<unsigned char>(answer[7]);
+  };
+  size_t answered = 0, turns = 0;
+  for (; answered < kQuestions; ++turns) {
+    if (turns < kQuestions) {
+      group.Spawn("question", [&] {
+        EXPECT_GT(count("A v1.web.service.consul"), kInstances - kQuestions);
+        ++answered;
+      });
+    }
+    scheduler.RunTurn(clock.now, 256);
+    ASSERT_TRUE(answered == 0 || turns >= 2 * (kInstances / Places::kPerTurn));
+  }
+  EXPECT_GT(lookups, 2U);
+  for (const char* question : {"A web.service.consul", "A v1.web.service.consul"}) {
+    size_t found = 0;
+    OnFiber([&] { found = count(question); });
+    EXPECT_EQ(found, kInstances - (lookups - 1)) << question;
+  }
+}
+
 TEST_F(ZoneTest, NamesSelectNamespaceAndDatacenter) {
   std::string asked;
   const auto start = [&](bool prefer_namespace) {
