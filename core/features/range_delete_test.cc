@@ -11,6 +11,10 @@
 #include "core/federation/commands.h"
 #include "core/kv/history/commands.h"
 #include "core/state/change_reader.h"
+#include "core/state/scope.h"
+#include "core/state/scopes.h"
+#include "core/tenancy/namespaces/commands.h"
+#include "core/tenancy/namespaces/scoped.h"
 #include "core/txn/txn.h"
 #include "gtest/gtest.h"
 #include "rapidcheck/gtest.h"
@@ -139,6 +143,88 @@ RC_GTEST_PROP(RangeDelete, AgreesWithDeletingKeyByKeyAndIndexesNeverDecrease, ()
       const auto [before, was] = std::exchange(seen[prefix], {index, listed});
       RC_ASSERT(index.value >= before.value + (listed == was ? 0 : 1));
     }
+  }
+}
+
+struct Team : World {
+  static constexpr uint64_t kId = 7;
+
+  explicit Team(uint64_t level) : World(level) {
+    for (const uint64_t id : {kId - 1, kId, kId + 1}) {
+      const std::string name = absl::StrCat("team", id);
+      EXPECT_EQ(Say(namespaces::Store{{.name = name, .id = id}}), "ok");
+      EXPECT_EQ(Say(namespaces::Scoped{name, id, state::EncodeCommand(kv::Put{"a/0", "v"})}), "ok");
+    }
+    Run(state::EncodeCommand(session::Create{{.id = SessionId('1'), .node = "n"}}));
+  }
+
+  std::string Run(const std::string& command) {
+    return ApplyBytes(state::EncodeCommand(namespaces::Scoped{"team7", kId, command}));
+  }
+  void Fill(const std::string& prefix) {
+    for (size_t i = 0; i <= kLimit; ++i)
+      Run(state::EncodeCommand(kv::Put{absl::StrCat(prefix, i), "v"}));
+  }
+  bool DeletesAsRange(const std::string& prefix) {
+    Fill(prefix);
+    Run(state::EncodeCommand(kv::Delete{prefix, true}));
+    return RowsOf(Table::kTombstones).empty();
+  }
+  std::map<std::string, std::string> RowsOf(Table table, uint64_t id = kId) {
+    std::map<std::string, std::string> rows;
+    state::ScopedTables(store().Read(), id).Scan(table, "", [&](auto key, auto value) {
+      return rows.emplace(key, value).second;
+    });
+    return rows;
+  }
+  state::Usage Used() { return state::Usage::Of(state::ScopedTables(store().Read(), kId)); }
+};
+
+TEST(RangeDelete, InANamespaceNeedsItsLevelAndNoHistoryOrStandby) {
+  EXPECT_FALSE(Team(state::kLevelZones).DeletesAsRange("t/"));
+  EXPECT_TRUE(Team(state::kLevelShares).DeletesAsRange("t/"));
+  Team versioned(state::kLevelShares), primary(state::kLevelShares);
+  versioned.Run(state::EncodeCommand(history::SetRule{.prefix = "t/"}));
+  EXPECT_FALSE(versioned.DeletesAsRange("t/"));
+  const federation::Settings pair{.self = "a", .dr = {.epoch = 1, .primary = "a", .standby = "b"}};
+  ASSERT_EQ(primary.Say(federation::Configure{pair}), "ok");
+  EXPECT_FALSE(primary.DeletesAsRange("t/"));
+}
+
+RC_GTEST_PROP(RangeDelete, InANamespaceAgreesWithDeletingKeyByKey, ()) {
+  Team ranges(state::kLevelShares), keys(state::kLevelZones);
+  for (int step = 0; step < 25; ++step) {
+    const std::string command = DrawCommand();
+    RC_ASSERT(ranges.Run(command) == keys.Run(command));
+    RC_ASSERT(ranges.RowsOf(Table::kKv) == keys.RowsOf(Table::kKv));
+    RC_ASSERT(ranges.RowsOf(Table::kSessionKeys) == keys.RowsOf(Table::kSessionKeys));
+    RC_ASSERT(ranges.Used() == keys.Used());
+  }
+  for (const uint64_t neighbour : {Team::kId - 1, Team::kId + 1})
+    RC_ASSERT(ranges.RowsOf(Table::kKv, neighbour).size() == 1U);
+}
+
+TEST(RangeDelete, InANamespaceWakesOnlyItsOwnQueriesAndStreams) {
+  for (const char* deleted : {"", "t/"}) {
+    fiber::StackPool stacks;
+    fiber::Scheduler scheduler(stacks);
+    state::Scopes scopes(scheduler);
+    Team team(state::kLevelShares);
+    team.Fill("t/");
+    team.machine().RouteTo(scopes);
+    const auto own = scopes.Open(Team::kId), other = scopes.Open(Team::kId + 1);
+    fiber::Continuation query(scheduler), other_query(scheduler);
+    std::vector<state::WatchIndex::Watch> held;
+    state::WatchSet key(true);
+    key.Key(Table::kKv, "t/1");
+    own->watches.Add(key, query, held);
+    other->watches.Add(key, other_query, held);
+    ChangeReader stream(own->changes, Table::kKv, {"t/1"}, own->changes.end());
+    team.Run(state::EncodeCommand(kv::Delete{deleted, true}));
+    EXPECT_TRUE(query.woken()) << deleted;
+    EXPECT_FALSE(other_query.woken()) << deleted;
+    ChangeReader::Batch batch;
+    EXPECT_EQ(stream.Next(1 << 20, batch), ChangeReader::Found::kTooLate) << deleted;
   }
 }
 

@@ -150,7 +150,8 @@ void ChangeLog::Restart(Index applied) {
   if (applied < end()) ++generation_;
   end_ = applied;
   floor_ = applied;
-  groups_.clear();
+  // A restore restarts the log of every namespace, so their changes are freed later.
+  pushed_out_ = std::exchange(groups_, {});
   bytes_ = 0;
   changes_ = 0;
 }

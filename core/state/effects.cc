@@ -67,6 +67,7 @@ absl::Status Effects::DeletePrefix(Table table, absl::string_view prefix) {
   digest_.Add(prefix);
   if (listeners_.watches != nullptr) listeners_.watches->NotePrefix(table, prefix);
   if (listeners_.changes != nullptr) listeners_.changes->NotePrefix(table, prefix);
+  if (listeners_.scopes != nullptr) listeners_.scopes->NotePrefix(table, prefix);
   return txn_.DeletePrefix(table, prefix);
 }
 

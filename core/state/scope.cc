@@ -51,6 +51,16 @@ class ScopedWrites final : public WriteTxn {
     if (key.size() > kScopedKeyMax || !Replaces(table, key)) return absl::OkStatus();
     return root_.Delete(Table::kScoped, ScopedKey{scope_, table, key}.Stored());
   }
+  // The rows are only read, to subtract them from the usage.
+  absl::Status DeletePrefix(Table table, absl::string_view prefix) override {
+    if (!InfoOf(table).scoped || !Counts(table)) return WriteTxn::DeletePrefix(table, prefix);
+    if (!usage_) usage_ = Usage::Of(tables_);
+    ScanPrefix(table, prefix, [&](absl::string_view key, absl::string_view value) {
+      usage_->Count(table, key, value, -1);
+      return true;
+    });
+    return root_.DeletePrefix(Table::kScoped, ScopedKey{scope_, table, prefix}.Stored());
+  }
   absl::Status Commit() override {
     if (!usage_ || *usage_ == Usage::Of(tables_)) return absl::OkStatus();
     return Put(Table::kMeta, Usage::kMetaKey, usage_->Encode());

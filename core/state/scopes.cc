@@ -1,7 +1,9 @@
 #include "core/state/scopes.h"
 
+#include <string>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "core/state/scope.h"
 
 namespace konsul::state {
@@ -58,6 +60,17 @@ void Scopes::Note(Table table, absl::string_view key, std::optional<absl::string
   if (listeners == nullptr) return;
   listeners->watches.Note(seen->table, seen->key);
   listeners->changes.Note(seen->table, seen->key, row);
+}
+
+void Scopes::NotePrefix(Table table, absl::string_view prefix) {
+  // A shorter prefix is that of a whole namespace, whose listeners are closed.
+  if (table != Table::kScoped || prefix.size() < kScopeBytes) return;
+  const std::string any_key = absl::StrCat(prefix, "x");  // the prefix within may be empty
+  const std::optional<ScopedKey> seen = ScopedKey::Parse(any_key);
+  Listeners* const listeners = seen ? Changing(seen->scope) : nullptr;
+  if (listeners == nullptr) return;
+  listeners->watches.NotePrefix(seen->table, prefix.substr(kScopeBytes));
+  listeners->changes.NotePrefix(seen->table, prefix.substr(kScopeBytes));
 }
 
 void Scopes::Mention(Table table, absl::string_view key) {

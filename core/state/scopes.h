@@ -46,6 +46,7 @@ class Scopes {
   // For the state machine, as in ChangeLog and WatchIndex, and with the stored tables and keys.
   void Begin(Index index) { command_ = index; }
   void Note(Table table, absl::string_view key, std::optional<absl::string_view> row);
+  void NotePrefix(Table table, absl::string_view prefix);
   void Mention(Table table, absl::string_view key);
   void End(Pace& pace);
   void Publish(Index applied);

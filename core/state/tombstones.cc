@@ -23,7 +23,7 @@ absl::Status Tombstones::Load(const ReadTxn& txn) {
 
 absl::StatusOr<Tombstones*> Tombstones::Of(uint64_t scope, const ReadTxn& view) {
   if (const auto known = scoped_.find(scope); known != scoped_.end()) return known->second.get();
-  auto loaded = std::make_unique<Tombstones>(limit_);
+  auto loaded = std::make_unique<Tombstones>(limit_, recorded_);
   loaded->root_ = this;
   KONSUL_RETURN_IF_ERROR(loaded->Load(view));
   return (scoped_[scope] = std::move(loaded)).get();
@@ -49,7 +49,8 @@ absl::Status Tombstones::Many::Finish(Effects& effects) {
 }
 
 absl::StatusOr<bool> Tombstones::IsRange(const ReadTxn& txn, absl::string_view prefix) const {
-  if (recorded_ == nullptr || LevelOf(txn) < kLevelRangeDelete) return false;
+  const uint64_t level_needed = root_ == nullptr ? kLevelRangeDelete : kLevelShares;
+  if (recorded_ == nullptr || LevelOf(txn) < level_needed) return false;
   size_t keys = 0;
   txn.ScanPrefix(Table::kKv, prefix,
                  [&](absl::string_view, absl::string_view) { return ++keys <= limit_; });

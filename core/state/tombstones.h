@@ -44,8 +44,8 @@ class Tombstones {
   // Reads the table anew: at the start, and after a write transaction was given up. DataLoss.
   absl::Status Load(const ReadTxn& txn);
 
-  // Those of a namespace, which has `limit` of its own and deletes no ranges. Loaded from `view`
-  // at the first use after Load, which also ends the life of the result.
+  // Those of a namespace, which has `limit` of its own. Loaded from `view` at the first use after
+  // Load, which also ends the life of the result.
   absl::StatusOr<Tombstones*> Of(uint64_t scope, const ReadTxn& view);
   // Frees those of a namespace; Of loads them again.
   void Forget(uint64_t scope) { scoped_.erase(scope); }
