@@ -346,7 +346,10 @@ Answer StoreAndReply(Call& call, Mode mode, Record object, std::vector<Row> with
   object.modify_index =
       before && state::SameRow(object, *before) ? before->modify_index : outcome.index.value;
   object.create_index = before ? before->create_index : outcome.index.value;
-  KONSUL_RETURN_IF_ERROR(Present(*call.node.store.Read(), true, object));
+  // Not FrozenTables, which could refuse the response to a write that has succeeded.
+  state::Pace pace = call.node.long_reads.BackgroundPace();
+  KONSUL_RETURN_IF_ERROR(Present(state::PacedTables(call.node.store.Freeze(), pace), true, object));
+  KONSUL_RETURN_IF_ERROR(pace.status());
   if (object.name_space.empty()) object.name_space = call.request.name_space;
   return api::RecordReply(call.request, object);
 }

@@ -91,12 +91,13 @@ Answer ListOne(Call& call) {
   // Copied, for they may change while others run.
   std::vector<catalog::Check> checks;
   const LocalState& state = AgentOf(call).state();
-  for (const auto& [id, check] : state.checks()) {
+  const auto copy = [&](const LocalCheck& check) {
     const catalog::Service* service = state.FindService(check.row.service_id);
     if (service == nullptr ? call.caller.Sees(api::Resource::kNode, check.row.node)
                            : call.caller.Sees(api::Resource::kService, service->name))
       checks.push_back(check.row);
-  }
+  };
+  KONSUL_RETURN_IF_ERROR(ForEachPaced(call, state.checks(), copy));
   return MapReply(call, filter, checks);
 }
 

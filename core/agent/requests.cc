@@ -16,6 +16,8 @@ namespace konsul::agent {
 namespace {
 
 constexpr size_t kPieceBytes = 64 << 10;  // in one turn
+// Moving a large text to a larger buffer would stall the event loop. Untouched pages cost nothing.
+constexpr size_t kLargeBytes = 512 << 10, kLargestBytes = 32 << 20;
 
 bool IsForAll(const http::Request& request) {
   const absl::string_view name = request.Query("ns").value_or("");
@@ -35,6 +37,7 @@ api::Answer ReplyWith(api::Call& call, const api::RecordFilter& filter,
         status = call.node.env.scheduler.YieldInBackground();
         if (!status.ok()) break;
         turn_end = json.size() + kPieceBytes;
+        if (json.size() >= kLargeBytes) json.Reserve(kLargestBytes);
       }
       if (!filter.Keeps(row)) continue;
       qualifies ? json.Key(absl::StrCat(call.caller.name_space, "/", row.id)) : json.Key(row.id);

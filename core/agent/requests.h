@@ -2,6 +2,8 @@
 #ifndef KONSUL_CORE_AGENT_REQUESTS_H_
 #define KONSUL_CORE_AGENT_REQUESTS_H_
 
+#include <map>
+#include <string>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -9,6 +11,7 @@
 #include "core/agent/definition.h"
 #include "core/api/endpoint.h"
 #include "core/api/filtering.h"
+#include "core/base/status.h"
 #include "core/catalog/node.h"
 #include "core/http/message.h"
 
@@ -19,6 +22,23 @@ absl::StatusOr<bool> ReadEnable(const http::Request& request);
 // Registers the check that says that somebody works on something, with the request's `?reason=`; or
 // takes it away.
 api::Answer SetMaintenance(api::Call& call, bool enable, CheckDefinition check);
+
+// Suspends between rows, so one that is added or removed meanwhile may or may not be visited.
+template <typename Row, typename Visit>
+absl::Status ForEachPaced(api::Call& call, const std::map<std::string, Row>& rows, Visit visit) {
+  constexpr size_t kRowsPerTurn = 128;
+  auto row = rows.begin();
+  for (size_t count = 1; row != rows.end(); ++count, ++row) {
+    if (count % kRowsPerTurn == 0) {
+      const std::string key = row->first;
+      KONSUL_RETURN_IF_ERROR(call.node.env.scheduler.YieldInBackground());
+      row = rows.lower_bound(key);
+      if (row == rows.end()) break;
+    }
+    visit(row->second);
+  }
+  return absl::OkStatus();
+}
 
 // The object that `list` returns with MapReply. For `?ns=*`, those of all namespaces in which the
 // caller has permissions, merged and keyed by "NAMESPACE/ID". Suspends.

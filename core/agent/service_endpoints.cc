@@ -81,10 +81,11 @@ Answer ListOne(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const auto filter, api::RecordFilter::Make<AgentService>(call.request));
   // Copied, for they may change while others run.
   std::vector<AgentService> services;
-  for (const auto& [key, service] : AgentOf(call).state().services()) {
-    if (!call.caller.Sees(api::Resource::kService, service.name)) continue;
+  const auto copy = [&](const catalog::Service& service) {
+    if (!call.caller.Sees(api::Resource::kService, service.name)) return;
     services.push_back(ShownOf(service, call.node.options.datacenter));
-  }
+  };
+  KONSUL_RETURN_IF_ERROR(ForEachPaced(call, AgentOf(call).state().services(), copy));
   return MapReply(call, filter, services);
 }
 

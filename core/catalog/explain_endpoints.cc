@@ -296,8 +296,7 @@ api::Answer ExplainService(Call& call) {
     if (!question->IsAbout(node.name, service.id)) return absl::OkStatus();
     KONSUL_ASSIGN_OR_RETURN(const Instance instance, WithChecks(frozen, node, service));
     KONSUL_ASSIGN_OR_RETURN(const Explanation out, Explain(frozen, *question, instance));
-    record::WriteJson(out, json);
-    return absl::OkStatus();
+    return api::WritePaced(frozen, out, json);
   };
   api::Rows rows = InstancesOf(question->service, write);
   const auto is_about = [&](const api::FrozenTables&, absl::string_view key, absl::string_view,

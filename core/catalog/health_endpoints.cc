@@ -114,8 +114,7 @@ absl::StatusOr<WriteInstance> HealthWriter(const http::Request& request) {
                             wanted.Pick(tables, std::move(node), std::move(service)));
     if (!instance) return absl::OkStatus();
     KONSUL_ASSIGN_OR_RETURN(const bool kept, filter.Keeps(tables, *instance));
-    if (kept) record::WriteJson(*instance, json);
-    return absl::OkStatus();
+    return kept ? api::WritePaced(tables, *instance, json) : absl::OkStatus();
   };
 }
 

@@ -2,6 +2,7 @@
 #ifndef KONSUL_CORE_CLUSTER_COLLECTOR_H_
 #define KONSUL_CORE_CLUSTER_COLLECTOR_H_
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -47,6 +48,9 @@ class Collector {
             : counter                 ? MetricType::kCounter
                                       : MetricType::kGauge,
             {});
+        const auto* end = std::find_if(&each, &readings.back() + 1,
+                                       [&](const auto& next) { return next.name != each.name; });
+        metrics_.back().samples.reserve(static_cast<size_t>(end - &each));
       }
       Sample sample =
           each.histogram != nullptr ? SampleOf(*each.histogram) : Sample{.value = each.value};

@@ -148,6 +148,7 @@ absl::Status CheckAll(Entries& entries) {
   Names services;
   for (const absl::string_view kind : {kServiceResolver, kServiceSplitter, kServiceRouter}) {
     KONSUL_RETURN_IF_ERROR(entries.ForEach(kind, [&](const json::object& entry) {
+      entries.Trim();
       const std::string name = JsonView(entry, "Name").Text();
       return Add(services, name) ? OutlineOf(entries, name).status() : absl::OkStatus();
     }));
@@ -156,6 +157,7 @@ absl::Status CheckAll(Entries& entries) {
     return CheckIngress(entries, gateway, nullptr, false);
   }));
   return entries.ForEach(kServiceIntentions, [&](const json::object& intentions) {
+    entries.Trim();
     return CheckIntentions(entries, intentions);
   });
 }
@@ -178,6 +180,7 @@ absl::Status CheckChains(Entries& after, absl::string_view kind, absl::string_vi
   Add(affected, std::string(name));
   if (kind != kServiceRouter) KONSUL_RETURN_IF_ERROR(AddReferrers(after, affected));
   for (const auto& [key, service] : affected) {
+    after.Trim();
     if (service != name) KONSUL_RETURN_IF_ERROR(OutlineOf(after, service).status());
     KONSUL_ASSIGN_OR_RETURN(const json::object* intentions, after.Find(kServiceIntentions, key));
     if (intentions != nullptr) KONSUL_RETURN_IF_ERROR(CheckIntentions(after, *intentions));

@@ -121,7 +121,8 @@ Answer Put(Call& call) {
   const auto pace = [&] { return call.node.long_reads.Work(call.request.body.size()); };
   KONSUL_RETURN_IF_ERROR(pace());
   absl::StatusOr<Entry> entry = ParseEntry(
-      body, Origin::kConfig, Name::FromKey(EntryNameIn(call, kServiceIntentions, "*")).space);
+      body, Origin::kConfig, Name::FromKey(EntryNameIn(call, kServiceIntentions, "*")).space,
+      call.node.long_reads.BackgroundPace());
   KONSUL_RETURN_IF_ERROR(AsConsul(entry.status()));
   KONSUL_RETURN_IF_ERROR(pace());
   KONSUL_RETURN_IF_ERROR(AuthorizeWrite(call, *entry));

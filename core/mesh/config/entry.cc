@@ -1,5 +1,6 @@
 #include "core/mesh/config/entry.h"
 
+#include <boost/json/monotonic_resource.hpp>
 #include <boost/json/object.hpp>
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
@@ -23,9 +24,16 @@ namespace konsul::mesh {
 namespace {
 
 // Null if it is malformed.
-boost::json::value Parsed(const std::string& body) {
+boost::json::value Parsed(const std::string& body, const boost::json::storage_ptr& storage) {
   boost::system::error_code error;
-  return boost::json::parse(body, error);
+  return boost::json::parse(body, error, storage);
+}
+
+// Allocating and freeing each member of a large entry by itself would stall the event loop.
+boost::json::storage_ptr StorageFor(const std::string& body) {
+  constexpr size_t kLargeBytes = 64 << 10;
+  if (body.size() < kLargeBytes) return {};
+  return boost::json::make_shared_resource<boost::json::monotonic_resource>(body.size());
 }
 
 }  // namespace
@@ -48,15 +56,16 @@ absl::Status Entry::Validate() const {
     return absl::InvalidArgumentError(absl::StrCat("the entry is too large: ", body.size(),
                                                    " bytes, and the limit is ", kEntryBytesMax));
   }
-  if (Parsed(body).is_object()) return absl::OkStatus();
+  boost::json::monotonic_resource arena;
+  if (Parsed(body, &arena).is_object()) return absl::OkStatus();
   return absl::InvalidArgumentError("the body of a config entry is not a JSON object");
 }
 
 boost::json::object Entry::Json() const {
-  boost::json::object json;
+  boost::json::object json(StorageFor(body));
   json["Kind"] = kind;
   json["Name"] = name;
-  boost::json::value members = Parsed(body);
+  boost::json::value members = Parsed(body, json.storage());
   if (members.is_object()) {
     for (auto& member : members.get_object()) json.emplace(member.key(), std::move(member.value()));
   }

@@ -54,7 +54,8 @@ struct Entry {
   static constexpr uint64_t kLevel = state::kLevelMesh;
   std::string Key() const { return EntryKey(kind, name); }
   absl::Status Validate() const;
-  // With keys for names. Shown is as GET /v1/config/KIND/NAME has it.
+  // With keys for names. Shown is as GET /v1/config/KIND/NAME has it. Not for caches: a large
+  // entry and all copies of its parts share an arena, which grows until the last one is destroyed.
   boost::json::object Json() const;
   boost::json::object Shown() const;
   static constexpr auto Fields() {
@@ -72,7 +73,7 @@ class Entries {
  public:
   virtual ~Entries() = default;
 
-  // Entry::Json of an entry, or null. It is valid for as long as this is.
+  // Entry::Json of an entry, or null. It is valid for as long as this is, or until Trim.
   virtual absl::StatusOr<const boost::json::object*> Find(absl::string_view kind,
                                                           absl::string_view name) = 0;
   // Visits the entries of a kind by name, until the first error.
@@ -81,6 +82,8 @@ class Entries {
       absl::FunctionRef<absl::Status(const boost::json::object&)> visit) = 0;
   // Counts a computation that takes as long as reading so many bytes; may suspend like a read.
   virtual absl::Status Work(size_t /*bytes*/) { return absl::OkStatus(); }
+  // May free what Find has returned. Freeing thousands of entries at once would stall the node.
+  virtual void Trim() {}
 };
 
 }  // namespace konsul::mesh

@@ -278,7 +278,7 @@ Status CheckWildcard(const Place& name) {
   return OkStatus();
 }
 
-Status CheckIntentions(const Place& entry, Origin origin) {
+Status CheckIntentions(const Place& entry, Origin origin, state::Pace& pace) {
   KONSUL_RETURN_IF_ERROR(CheckWildcard(entry["Name"]));
   KONSUL_RETURN_IF_ERROR(CheckJwt(entry));
   KONSUL_REFUSE_IF(entry["JWT"] && Bare(entry["Name"]) == "*", entry["JWT"],
@@ -286,6 +286,7 @@ Status CheckIntentions(const Place& entry, Origin origin) {
   KONSUL_REFUSE_IF(!entry["Sources"] && !entry["JWT"], entry, "At least one source is required");
   std::set<std::string> seen;
   for (const Place& source : entry["Sources"].items()) {
+    pace.Touch(0);
     const Place action = source["Action"], permissions = source["Permissions"];
     KONSUL_RETURN_IF_ERROR(CheckOnce(seen, source["Name"]));
     KONSUL_RETURN_IF_ERROR(CheckWildcard(source["Name"]));
@@ -409,7 +410,7 @@ bool IsChangeableHeader(absl::string_view name) {
   return ConsistsOf(name, "!#$%&'*+-.^_`|~") && !absl::EqualsIgnoreCase(name, "host");
 }
 
-Status CheckRules(const boost::json::value& value, Origin origin) {
+Status CheckRules(const boost::json::value& value, Origin origin, state::Pace& pace) {
   const Place entry(&value), name = entry["Name"];
   const absl::string_view kind = entry["Kind"].text();
   KONSUL_REFUSE_IF(Bare(name).empty(), name, "is required");
@@ -423,7 +424,7 @@ Status CheckRules(const boost::json::value& value, Origin origin) {
   if (kind == kServiceResolver) return CheckResolver(entry, origin);
   if (kind == kServiceSplitter) return CheckSplitter(entry);
   if (kind == kServiceRouter) return CheckRouter(entry);
-  if (kind == kServiceIntentions) return CheckIntentions(entry, origin);
+  if (kind == kServiceIntentions) return CheckIntentions(entry, origin, pace);
   if (kind == kIngressGateway) return CheckIngress(entry);
   if (kind == kTerminatingGateway) return CheckTerminating(entry);
   if (kind == kExportedServices) return CheckExports(entry);

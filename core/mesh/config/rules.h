@@ -20,7 +20,7 @@
 namespace konsul::mesh {
 
 // `entry` is decoded by the fields of its kind. InvalidArgument names the field, but not the entry.
-absl::Status CheckRules(const boost::json::value& entry, Origin origin);
+absl::Status CheckRules(const boost::json::value& entry, Origin origin, state::Pace& pace);
 
 // Whether a proxy may add, set or remove a header of this name.
 bool IsChangeableHeader(absl::string_view name);

@@ -165,7 +165,7 @@ Result Number(const Field& field, const std::string& text, const std::string& pa
 
 class Decoder {
  public:
-  explicit Decoder(Origin origin) : imports_(origin == Origin::kImport) {}
+  Decoder(Origin origin, state::Pace& pace) : imports_(origin == Origin::kImport), pace_(pace) {}
 
   Result Object(absl::Span<const Field> fields, const json::value& value, const std::string& path) {
     const std::string prefix = path.empty() ? "" : path + ".";
@@ -225,6 +225,7 @@ class Decoder {
     if ((field.flags & (kList | kMap)) != 0 && ++items_ > kItemsMax) {
       return Invalid(path, absl::StrCat(" exceeds the limit of ", kItemsMax, " items in an entry"));
     }
+    pace_.Touch(0);
     if (field.type == kObject) return Object(field.members, value, path);
     if (field.type == kOpaque) return Opaque(value, path, 0);
     if (field.type == kIgnored || (field.type == kRefused && IsZero(value))) return json::value();
@@ -292,11 +293,14 @@ class Decoder {
   }
 
   const bool imports_;
+  state::Pace& pace_;
   size_t items_ = 0, regex_steps_ = 0;
 };
 
-void NormalizeSources(json::array& sources, const std::string& destination, Origin origin) {
+void NormalizeSources(json::array& sources, const std::string& destination, Origin origin,
+                      state::Pace& pace) {
   for (json::value& each : sources) {
+    pace.Touch(0);
     const int precedence = PrecedenceOf(Place(&each)["Name"].text(), destination);
     json::object& source = each.get_object();
     source["Precedence"] = precedence;
@@ -307,19 +311,22 @@ void NormalizeSources(json::array& sources, const std::string& destination, Orig
       }
     }
   }
-  std::stable_sort(sources.begin(), sources.end(), [](const json::value& a, const json::value& b) {
+  constexpr size_t kComparisonsPerRow = 16;
+  size_t comparisons = 0;
+  std::stable_sort(sources.begin(), sources.end(), [&](const json::value& a, const json::value& b) {
+    if (++comparisons % kComparisonsPerRow == 0) pace.Touch(0);
     return a.at("Precedence").get_int64() > b.at("Precedence").get_int64();
   });
 }
 
 // Also replaces the name of `entry` by its key.
 absl::StatusOr<std::string> BodyOf(Entry& entry, const json::value& value, Origin origin,
-                                   absl::string_view space) {
+                                   absl::string_view space, state::Pace& pace) {
   std::vector<Field> fields(CommonFields().begin(), CommonFields().end());
   const absl::Span<const Field> own = FindKind(entry.kind)->fields;
   // Meta follows the fields of the kind.
   fields.insert(fields.begin() + 2, own.begin(), own.end());
-  KONSUL_ASSIGN_OR_RETURN(json::value decoded, Decoder(origin).Object(fields, value, ""));
+  KONSUL_ASSIGN_OR_RETURN(json::value decoded, Decoder(origin, pace).Object(fields, value, ""));
   json::object& object = decoded.get_object();
   object["Name"] = entry.name;
   if (FindKind(entry.kind)->cluster_wide) space = "";
@@ -331,13 +338,14 @@ absl::StatusOr<std::string> BodyOf(Entry& entry, const json::value& value, Origi
       if (json::value& protocol = each.get_object()["Protocol"]; IsZero(protocol)) protocol = "tcp";
     }
   }
-  KONSUL_RETURN_IF_ERROR(CheckRules(decoded, origin));
+  KONSUL_RETURN_IF_ERROR(CheckRules(decoded, origin, pace));
   if (json::value* sources = object.if_contains("Sources")) {
-    NormalizeSources(sources->get_array(), entry.name, origin);
+    NormalizeSources(sources->get_array(), entry.name, origin, pace);
   }
   object.stable_erase("Kind");
   object.stable_erase("Name");
   record::JsonWriter writer(false);
+  writer.SetPace([&] { pace.GiveWay().IgnoreError(); });
   catalog::CopyJson(decoded, writer);
   return writer.Take();
 }
@@ -360,7 +368,8 @@ absl::Status CheckKind(absl::string_view kind) {
   return absl::InvalidArgumentError(message);
 }
 
-absl::StatusOr<Entry> ParseEntry(const json::value& value, Origin origin, absl::string_view space) {
+absl::StatusOr<Entry> ParseEntry(const json::value& value, Origin origin, absl::string_view space,
+                                 state::Pace pace) {
   if (!value.is_object()) return Undecodable("a config entry", " must be a JSON object");
   Entry entry;
   for (const auto& member : value.get_object()) {
@@ -377,7 +386,9 @@ absl::StatusOr<Entry> ParseEntry(const json::value& value, Origin origin, absl::
   if (entry.name.empty() && entry.kind == kProxyDefaults) entry.name = "global";
   if (entry.name.empty() && entry.kind == kMeshKind) entry.name = "mesh";
   if (entry.name.empty() && entry.kind == kExportedServices) entry.name = "default";
-  absl::StatusOr<std::string> body = BodyOf(entry, value, origin, space);
+  absl::StatusOr<std::string> body = BodyOf(entry, value, origin, space, pace);
+  // Freeing a large entry and validating its text each take milliseconds.
+  KONSUL_RETURN_IF_ERROR(pace.gave_way() ? pace.GiveWay() : pace.status());
   absl::Status status = body.status();
   if (body.ok()) {
     entry.body = *std::move(body);

@@ -1,5 +1,5 @@
-// What a config entry may contain (docs/reference/config-entries.md). Nothing suspends. Errors are
-// InvalidArgument and fit to be sent to the client.
+// What a config entry may contain (docs/reference/config-entries.md). Only a state::Pace suspends.
+// Other errors than its own are InvalidArgument and fit to be sent to the client.
 #ifndef KONSUL_CORE_MESH_CONFIG_SCHEMA_H_
 #define KONSUL_CORE_MESH_CONFIG_SCHEMA_H_
 
@@ -10,6 +10,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "core/mesh/config/entry.h"
+#include "core/state/pace.h"
 
 namespace konsul::mesh {
 
@@ -38,7 +39,7 @@ absl::Status CheckKind(absl::string_view kind);
 // Normalizes and validates one entry by itself. Keys may be in any case, with or without
 // underscores. The indexes of the result are 0. `space` is for an entry without a Namespace.
 absl::StatusOr<Entry> ParseEntry(const boost::json::value& entry, Origin origin = Origin::kConfig,
-                                 absl::string_view space = "");
+                                 absl::string_view space = "", state::Pace pace = {});
 
 }  // namespace konsul::mesh
 

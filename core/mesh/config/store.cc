@@ -94,6 +94,7 @@ class Changed final : public Entries {
   }
 
   absl::Status Work(size_t bytes) override { return before_.Work(bytes); }
+  void Trim() override { before_.Trim(); }
 
  private:
   Entries& before_;
@@ -107,6 +108,7 @@ absl::Status CheckPermissive(Entries& before, const Entry& entry) {
   const auto is_set = [](const object* json, const char* member, const boost::json::value& value) {
     return json != nullptr && record::JsonView(*json, member).Value() == value;
   };
+  if (!absl::StrContains(entry.body, "permissive")) return absl::OkStatus();
   const object after = entry.Json();
   if (!is_set(&after, "MutualTLSMode", "permissive")) return absl::OkStatus();
   KONSUL_ASSIGN_OR_RETURN(const object* present, before.Find(entry.kind, entry.name));
@@ -201,6 +203,12 @@ absl::Status StoredEntries::Work(size_t bytes) {
   const auto* tables =
       dynamic_cast<const api::FrozenTables*>(watch != nullptr ? watch->Spend(bytes) : &txn_);
   return tables != nullptr ? tables->Work(bytes) : absl::OkStatus();
+}
+
+void StoredEntries::Trim() {
+  if (found_.size() <= kReadsMax) return;
+  found_.clear();
+  reads_ = {""};  // the whole table
 }
 
 state::WrittenRows Write::ListWrites() const { return {{Entry::kTable, entry.Key()}}; }

@@ -35,6 +35,7 @@ class StoredEntries final : public Entries {
   absl::Status ForEach(absl::string_view kind,
                        absl::FunctionRef<absl::Status(const boost::json::object&)> visit) override;
   absl::Status Work(size_t bytes) override;
+  void Trim() override;
 
   // For a blocking query: the last change to anything that was read so far, at least 1.
   Index index() const { return Index(index_); }

@@ -130,6 +130,7 @@ Message HostOf(Context& context, const Upstreams& upstreams, JsonView listener,
                const std::string& domain) {
   std::vector<Candidate> candidates;
   for (const JsonView route : listener["Routes"].List()) {
+    context.Work(1 + route["Hostnames"].Array().size());
     int host = route["Hostnames"] ? -1 : 0;
     for (const std::string& each : route["Hostnames"].Texts())
       host = std::max(host, Specificity(each, domain));
@@ -153,6 +154,7 @@ Message HostOf(Context& context, const Upstreams& upstreams, JsonView listener,
     // A route for each service, which may have filters and splits of its own. Envoy draws one
     // number per request, so the shares add up.
     for (const JsonView service : services) {
+      context.Work(Context::kMessageSteps);
       Message route = ServiceRoute(context, upstreams, each, service);
       RequireTokens(context, listener, each.Filter(service, "JWT"), route);
       sum += weight(service);

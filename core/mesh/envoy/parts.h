@@ -35,6 +35,9 @@ struct Context {
   JsonView Entry(absl::string_view entry_kind, absl::string_view name) const;
   // The server name of "SERVICE" or "SUBSET.SERVICE" in this datacenter.
   std::string Sni(absl::string_view service_or_subset) const;
+  // Counts work, and may call `pause`. A step is about one comparison of names.
+  static constexpr size_t kMessageSteps = 256;
+  void Work(size_t steps);
   // Adds a resource by its name. Of two with one name the first stays.
   void Add(Resources& resources, Message resource);
   // The JSON under `key` of a Config map. If it is faulty, a problem is reported.
@@ -46,6 +49,8 @@ struct Context {
   std::string identity;  // the key of the service whose certificate the proxy presents
   std::string trust_domain;
   Config out;
+  std::function<void()> pause;
+  size_t work = 0;  // since the last pause
 };
 
 // backends.cc

@@ -189,7 +189,16 @@ std::string Context::Sni(absl::string_view service_or_subset) const {
                                             ".internal.", trust_domain));
 }
 
+void Context::Work(size_t steps) {
+  constexpr size_t kStepsPerPause = 16 << 10;
+  work += steps;
+  if (work < kStepsPerPause) return;
+  work = 0;
+  if (pause != nullptr) pause();
+}
+
 void Context::Add(Resources& resources, Message resource) {
+  Work(kMessageSteps);
   const std::string name = JsonView(resource.json.if_contains("name")).Text();
   if (name.empty() || !resources.try_emplace(name, std::move(resource.json)).second) {
     out.problems.push_back(absl::StrCat("the resource name \"", name, "\" is empty or used twice"));
@@ -214,8 +223,9 @@ std::optional<Message> Context::EscapeHatch(JsonView from, absl::string_view key
   return message;
 }
 
-Config Generate(const proxycfg::Snapshot& snapshot) {
+Config Generate(const proxycfg::Snapshot& snapshot, std::function<void()> pause) {
   Context context(snapshot);
+  context.pause = std::move(pause);
   if (context.kind == Kind::kSidecar) {
     const std::string protocol =
         absl::AsciiStrToLower(context.config.Option("protocol").Text("tcp"));

@@ -5,6 +5,7 @@
 #define KONSUL_CORE_MESH_ENVOY_RESOURCES_H_
 
 #include <boost/json/object.hpp>
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
@@ -27,8 +28,8 @@ struct Config {
 };
 
 // A service without a Kind is a proxyless gRPC client: it gets an API listener for each upstream,
-// named by Upstream::id.
-Config Generate(const proxycfg::Snapshot& snapshot);
+// named by Upstream::id. `pause` may suspend; it is called about once a millisecond.
+Config Generate(const proxycfg::Snapshot& snapshot, std::function<void()> pause = [] {});
 
 // True if Generate is certain to return the same for both. It compares pointers, so it is cheap,
 // and it is true if only the instances behind EDS clusters differ.

@@ -101,8 +101,7 @@ absl::StatusOr<Tables> FreezeSome(Call& call, const std::vector<std::string>& de
       });
 }
 
-// A response of intentions in the order of their precedence. Each is kept as text, so that the step
-// that cannot yield is short.
+// A response of intentions in the order of their precedence.
 class SortedList {
  public:
   explicit SortedList(const api::FrozenTables& tables) : tables_(tables) {}
@@ -117,25 +116,30 @@ class SortedList {
       catalog::CopyJson(intention, text);
       KONSUL_RETURN_IF_ERROR(tables_.Work((4 + filter_steps) * text.size()));
       if (!wanted(intention)) continue;
-      rows_.emplace_back(-intention.at("Precedence").as_int64(),
-                         JsonView(source)["Name"].TextView(), JsonView(*entry, "Name").TextView(),
-                         text.Take());
+      bytes_ += text.size() + 1;
+      rows_.emplace(-intention.at("Precedence").as_int64(), JsonView(source)["Name"].TextView(),
+                    JsonView(*entry, "Name").TextView(), text.Take());
     }
     return absl::OkStatus();
   }
 
-  void AppendTo(std::string& out) {
-    std::sort(rows_.begin(), rows_.end());
+  // Empties the list. Suspends.
+  absl::Status AppendTo(std::string& out) {
+    out.reserve(out.size() + bytes_ + sizeof("[]}"));
     out += '[';
-    for (const auto& row : rows_) {
-      absl::StrAppend(&out, &row == rows_.data() ? "" : ",", std::get<3>(row));
+    for (const char* separator = ""; !rows_.empty(); separator = ",") {
+      const std::string text = std::move(std::get<3>(rows_.extract(rows_.begin()).value()));
+      absl::StrAppend(&out, separator, text);
+      KONSUL_RETURN_IF_ERROR(tables_.Work(text.size()));
     }
     out += ']';
+    return absl::OkStatus();
   }
 
  private:
   const api::FrozenTables& tables_;
-  std::vector<std::tuple<int64_t, std::string, std::string, std::string>> rows_;
+  std::multiset<std::tuple<int64_t, std::string, std::string, std::string>> rows_;
+  size_t bytes_ = 0;
 };
 
 http::Response ListResponse(const Call& call, std::string body) {
@@ -185,7 +189,7 @@ api::Answer List(Call& call) {
       }));
   KONSUL_RETURN_IF_ERROR(tables->status());
   std::string body;
-  list.AppendTo(body);
+  KONSUL_RETURN_IF_ERROR(list.AppendTo(body));
   return ListResponse(call, std::move(body));
 }
 
@@ -241,7 +245,7 @@ api::Answer Match(Call& call) {
     record::JsonWriter quoted(false);
     quoted.String(key);
     absl::StrAppend(&body, body.empty() ? "{" : ",", quoted.Take(), ":");
-    list.AppendTo(body);
+    KONSUL_RETURN_IF_ERROR(list.AppendTo(body));
   }
   KONSUL_RETURN_IF_ERROR(tables->status());
   return ListResponse(call, std::move(body) + "}");

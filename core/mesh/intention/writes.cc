@@ -79,10 +79,12 @@ absl::StatusOr<Body> ParseBody(const Call& call) {
   return body;
 }
 
-absl::StatusOr<mesh::Entry> Parse(json::object entry, mesh::Origin origin) {
+absl::StatusOr<mesh::Entry> Parse(const Call& call, json::object entry, mesh::Origin origin) {
   mesh::UnfoldNames(entry);
-  absl::StatusOr<mesh::Entry> parsed = mesh::ParseEntry(entry, origin);
-  return parsed.ok() ? std::move(parsed) : FailedPreconditionError(parsed.status().message());
+  absl::StatusOr<mesh::Entry> parsed =
+      mesh::ParseEntry(entry, origin, "", call.node.long_reads.BackgroundPace());
+  if (!absl::IsInvalidArgument(parsed.status())) return parsed;
+  return FailedPreconditionError(parsed.status().message());
 }
 
 json::object NewEntry(const std::string& destination) {
@@ -111,7 +113,7 @@ absl::StatusOr<json::object> SourceOf(const Call& call, const Body& body, absl::
   json::object entry = NewEntry(body.pair.destination);
   entry["Sources"].emplace_array().emplace_back(source);
   KONSUL_RETURN_IF_ERROR(
-      Parse(entry, id.empty() ? mesh::Origin::kConfig : mesh::Origin::kLegacy).status());
+      Parse(call, entry, id.empty() ? mesh::Origin::kConfig : mesh::Origin::kLegacy).status());
   return source;
 }
 
@@ -138,7 +140,7 @@ absl::StatusOr<bool> Edit(Call& call, const std::string& destination, EditSource
     if (!change.remove) {
       entry["Sources"] = std::move(sources);
       // Only this origin allows sources with and without IDs. SourceOf has checked the new one.
-      KONSUL_ASSIGN_OR_RETURN(change.entry, Parse(entry, mesh::Origin::kImport));
+      KONSUL_ASSIGN_OR_RETURN(change.entry, Parse(call, std::move(entry), mesh::Origin::kImport));
     }
     return std::optional(std::move(change));
   };

@@ -103,7 +103,8 @@ absl::Status ProxyConfig::Update(std::shared_ptr<const proxycfg::Snapshot> snaps
 absl::Status ProxyConfig::Generate(const proxycfg::Snapshot& snapshot,
                                    fiber::Scheduler& scheduler) {
   KONSUL_RETURN_IF_ERROR(scheduler.YieldInBackground());
-  envoy::Config config = envoy::Generate(snapshot);
+  envoy::Config config =
+      envoy::Generate(snapshot, [&] { scheduler.YieldInBackground().IgnoreError(); });
   const ByType<envoy::Resources*> sources = {
       {&config.secrets, &config.clusters, nullptr, &config.listeners, &config.routes}};
   Resources next;

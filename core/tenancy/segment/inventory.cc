@@ -126,6 +126,7 @@ absl::StatusOr<std::string> Inventory::Nftables(const api::FrozenTables& tables,
   if (policy.segments().empty() || ports.empty()) return out + "}\n";
   Sets sets;
   for (const auto& [network, name] : policy.networks()) {
+    KONSUL_RETURN_IF_ERROR(tables.Work(api::LongReads::kRowBytes));
     sets[{network.bits, network.is_ipv4(), name}].push_back(network.ToString());
   }
   for (const auto& [name, members] : segments) {

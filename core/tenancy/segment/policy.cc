@@ -77,21 +77,28 @@ std::string NamedBy(const record::Texts& meta) {
   return found == meta.end() ? "" : found->second;
 }
 
-absl::StatusOr<Policy> Policy::Read(const state::ReadTxn& tables) {
-  KONSUL_ASSIGN_OR_RETURN(const auto list, state::ListRows<Segment>(tables));
+absl::StatusOr<Policy> Policy::Read(const state::ReadTxn& tables, state::Pace* pace) {
   Policy policy;
-  policy.changed_ = list.index;
-  for (const Segment& segment : list.rows) {
-    policy.segments_[segment.name] = segment;
-    for (const std::string& cidr : segment.cidrs) {
-      KONSUL_ASSIGN_OR_RETURN(const Network network, Network::Parse(cidr));
-      policy.networks_[network] = segment.name;
-      policy.lengths_.insert(network.bits);
-      policy.networks_hash_ =
-          HashContent(absl::StrCat(segment.name, " ", cidr), policy.networks_hash_);
-    }
-  }
+  KONSUL_ASSIGN_OR_RETURN(policy.changed_, state::LastChange(tables, Segment::kTable));
+  absl::Status status;
+  KONSUL_RETURN_IF_ERROR(state::ScanRows<Segment>(tables, "", [&](const Segment& segment) {
+    status = policy.Add(segment, pace);
+    return status.ok();
+  }));
+  KONSUL_RETURN_IF_ERROR(status);
   return policy;
+}
+
+absl::Status Policy::Add(const Segment& segment, state::Pace* pace) {
+  segments_[segment.name] = segment;
+  for (const std::string& cidr : segment.cidrs) {
+    if (pace != nullptr) pace->Touch(0);
+    KONSUL_ASSIGN_OR_RETURN(const Network network, Network::Parse(cidr));
+    networks_[network] = segment.name;
+    lengths_.insert(network.bits);
+    networks_hash_ = HashContent(absl::StrCat(segment.name, " ", cidr), networks_hash_);
+  }
+  return absl::OkStatus();
 }
 
 std::string Policy::SegmentAt(const std::string& address) const {

@@ -16,6 +16,7 @@
 #include "absl/strings/string_view.h"
 #include "core/base/ids.h"
 #include "core/record/field.h"
+#include "core/state/pace.h"
 #include "core/state/table_store.h"
 #include "core/tenancy/segment/segment.h"
 
@@ -44,8 +45,8 @@ std::string NamedBy(const record::Texts& meta);
 
 class Policy {
  public:
-  // DataLoss for a damaged row.
-  static absl::StatusOr<Policy> Read(const state::ReadTxn& tables);
+  // DataLoss for a damaged row. Suspends as `tables` and `pace` do.
+  static absl::StatusOr<Policy> Read(const state::ReadTxn& tables, state::Pace* pace = nullptr);
 
   const std::map<std::string, Segment, std::less<>>& segments() const { return segments_; }
   const std::map<Network, std::string>& networks() const { return networks_; }
@@ -61,6 +62,8 @@ class Policy {
   bool Allows(const std::string& from, const std::string& to) const;
 
  private:
+  absl::Status Add(const Segment& segment, state::Pace* pace);
+
   std::map<std::string, Segment, std::less<>> segments_;
   std::map<Network, std::string> networks_;
   std::set<size_t, std::greater<>> lengths_;

@@ -61,7 +61,7 @@ state::OutcomeOr Apply(state::Effects& effects, const Write& write) {
     if (before) KONSUL_RETURN_IF_ERROR(effects.Delete(Segment::kTable, row.Key()));
     return Outcome::Done();
   }
-  KONSUL_ASSIGN_OR_RETURN(const Policy policy, Policy::Read(effects.read()));
+  KONSUL_ASSIGN_OR_RETURN(const Policy policy, Policy::Read(effects.read(), &effects.pace()));
   if (!before && policy.segments().size() >= kSegmentsMax) {
     return Outcome::Refused(absl::StrCat("Too many segments: the limit is ", kSegmentsMax));
   }
