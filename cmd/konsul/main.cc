@@ -1,4 +1,5 @@
 // konsul: the agent. Everything of substance is in cmd/agent and cmd/node.
+#include <malloc.h>
 #include <unistd.h>
 
 #include <csignal>
@@ -254,5 +255,10 @@ int Main(const std::vector<std::string>& args) {
 }  // namespace konsul
 
 int main(int argc, char** argv) {
+#ifdef M_MXFAST
+  // glibc merges its fast bins all at once, in some later call. After a large request, that held
+  // the event loop for 50 ms. Its per-thread cache still serves small blocks.
+  mallopt(M_MXFAST, 0);
+#endif
   return konsul::Main(std::vector<std::string>(argv + 1, argv + argc));
 }
