@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator
 from typing import Any
 
 import dataset
-from deployment import HTTP_PORT, Client, Datacenter, Failed
+from deployment import HTTP_PORT, Client, Datacenter, Failed, wait_until
 
 WRITERS, RETRIES_MAX, TXN_OPERATIONS = 8, 20, 128
 
@@ -23,6 +23,7 @@ class Request:
     target: str
     body: Any = None  # bytes, or a value for JSON
     token: str = ""
+    accept: str = "*/*"
 
     def __post_init__(self) -> None:
         if self.body is not None and not isinstance(self.body, bytes):
@@ -34,7 +35,7 @@ class Request:
 
     def send(self, client: Client) -> bytes:
         """Anything but success ends the case, because a refusal would be cheap."""
-        headers = {"Content-Type": "application/json"}
+        headers = {"Content-Type": "application/json", "Accept": self.accept}
         if self.token:
             headers["X-Consul-Token"] = self.token
         for _ in range(RETRIES_MAX):
@@ -85,6 +86,10 @@ class Site:
         """Each has one instance, with a passing check."""
         self.transact(dataset.nodes(100))
         self.transact(dataset.instances((n % 100, f"s{n}") for n in range(count)), space)
+
+    def await_metric(self, name: str, least: int) -> None:
+        with self.client() as client:
+            wait_until(f"{name} to reach {least}", lambda: client.metrics().get(name, 0) >= least)
 
     def hold(self, requests: Iterable[Request]) -> list[socket.socket]:
         """Sends each request on a connection of its own, which stays open until the case ends."""

@@ -17,6 +17,8 @@ import time
 from collections.abc import Callable
 
 import limit_cases
+import limit_cases_clients  # noqa: F401 (registers cases)
+import limit_cases_mesh  # noqa: F401
 import report
 from deployment import Client, Datacenter, Failed
 from limit_site import Request, Site
@@ -110,7 +112,7 @@ def measure(options: argparse.Namespace) -> report.Outcome:
         case = limit_cases.CASES[name]
         try:
             result = results[name] = run_case(case, options.seconds)
-        except (Failed, OSError) as error:
+        except (Failed, OSError, AssertionError) as error:
             verdicts.append(report.FAILED)
             rows.append([f"`{name}`", case.about, str(error), "", "", report.marked(report.FAILED)])
             continue
