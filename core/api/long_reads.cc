@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "core/acl/policy/work.h"
 #include "core/api/segments.h"
 #include "core/base/check.h"
 #include "core/base/mutation.h"
@@ -145,7 +146,14 @@ void FrozenTables::Scan(
   reads_.Count(LongReads::kRowBytes);  // also a scan that finds nothing takes time
   const auto shown = [&](absl::string_view key, absl::string_view value) {
     Count(key, value);
-    return visit(key, value) && GiveWay();
+    const size_t work_before = policy::work_done;
+    const bool more = visit(key, value);
+    // A row's own cost covers the decisions of an ordinary token.
+    if (const size_t work = policy::work_done - work_before; work > 4 * LongReads::kRowBytes) {
+      reads_.Count(work);
+      room_ -= std::min(room_, work);
+    }
+    return more && GiveWay();
   };
   const state::ReadTxn& tables = *tables_;
   if (typeid(tables) != typeid(FilteredTables)) return tables.Scan(table, from, shown);

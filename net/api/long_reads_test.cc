@@ -10,6 +10,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "core/acl/policy/rules.h"
 #include "core/kv/entry.h"
 #include "core/state/command.h"
 #include "core/state/scope.h"
@@ -126,6 +127,32 @@ TEST_F(LongReadsTest, NoEndpointReadsMoreThanAPieceInATurn) {
     }
   }
   EXPECT_GE(long_ones, 20) << "or nothing was tried";
+}
+
+TEST_F(LongReadsTest, CostlyAccessRulesShortenATurn) {
+  PutMany(40);
+  const auto rows_in_a_turn = [&](size_t policies) {
+    auto rules = std::make_shared<policy::Rules>();
+    for (size_t i = 0; i < policy::kGlobsMax; ++i) {
+      rules->all[static_cast<size_t>(policy::Resource::kKey)].glob[absl::StrCat("**/x", i)] =
+          policy::Access::kDeny;
+    }
+    const policy::Authorizer rights(std::vector<policy::Source>(policies, {"p", rules}));
+    CountingStore store(store_, scheduler_);
+    fiber::Group group(scheduler_);
+    group.Spawn("list", [&] {
+      api::LongReads reads(node_.env, {});
+      const api::FrozenTables tables(reads, store);
+      tables.Scan(state::Table::kKv, "", [&](absl::string_view key, absl::string_view) {
+        return !rights.Reads(policy::Resource::kKey, key);
+      });
+    });
+    scheduler_.Run(node_.env.clock.Now());
+    EXPECT_EQ(store.all, 40);
+    return store.most_in_a_turn;
+  };
+  EXPECT_GT(rows_in_a_turn(0), 20);
+  EXPECT_LE(rows_in_a_turn(100), 2);
 }
 
 // A regular expression cannot stop in the middle of a text.

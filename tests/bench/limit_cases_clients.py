@@ -104,6 +104,18 @@ def roles(site: Site) -> Load:
     return list(itertools.chain(*((each, get("/v1/kv/a", token=token["SecretID"])) for each in changes)))
 
 
+@case("A token with 256 policies of 64 globs lists 2,000 keys", acl=DENY)
+def globs(site: Site) -> Load:
+    def policy(number: int) -> Request:
+        rules = "".join(f'key_glob "**/x{number}/*/y{n}/**" {{ policy = "deny" }}\n' for n in range(64))
+        return put("/v1/acl/policy?ns=first",
+                   {"Name": f"p{number}", "Rules": rules + 'key_prefix "" { policy = "read" }'})
+    site.send(policy(n) for n in range(256))
+    token = site.call("PUT", "/v1/acl/token?ns=first", {"Policies": [{"Name": f"p{n}"} for n in range(256)]})
+    add_keys(site, "service/config/production/", 2000, 10, "first")
+    return [get("/v1/kv/service/?keys&ns=first", token=token["SecretID"])]
+
+
 @case("256 segments with 64 CIDRs each, and 10,000 nodes")
 def segments(site: Site) -> Load:
     site.transact(dataset.nodes(10_000))

@@ -12,11 +12,15 @@
 #include "core/acl/policy/denial.h"
 #include "core/acl/policy/glob.h"
 #include "core/acl/policy/rules.h"
+#include "core/acl/policy/work.h"
 
 namespace konsul::policy {
 namespace {
 
 using Match = Decision::Match;
+
+// For `work_done`: of one lookup or glob, and of matching a glob besides the name's bytes.
+constexpr size_t kRuleWork = 8, kMatchWork = 64;
 
 // An exact rule beats all others; otherwise the one with more literal bytes wins.
 size_t Specificity(Match match, absl::string_view pattern) {
@@ -91,6 +95,7 @@ Decision Authorizer::Find(Resource resource, absl::string_view name, Access want
       if (best.source == nullptr || Rank(next) > Rank(best)) best = next;
     };
     const Rules::OfResource& rules = source.rules->of(resource);
+    work_done += kRuleWork * (1 + rules.prefix_lengths.size() + rules.glob.size());
     if (const auto exact = rules.exact.find(name); !below && exact != rules.exact.end()) {
       offer(Match::kExact, *exact);
       continue;
@@ -103,6 +108,8 @@ Decision Authorizer::Find(Resource resource, absl::string_view name, Access want
       break;
     }
     for (const auto& glob : rules.glob) {
+      if (!HasLiteralsOf(glob.first, name)) continue;
+      work_done += kMatchWork + 2 * name.size();
       const GlobMatch match = MatchGlob(glob.first, name);
       if (below ? match.all_below : match.whole) offer(Match::kGlob, glob);
     }

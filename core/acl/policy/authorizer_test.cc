@@ -130,6 +130,19 @@ RC_GTEST_PROP(Authorizer, DeniesAPrefixOnlyIfEveryNameBelowIsDenied, (bool globs
   }
 }
 
+TEST(Authorizer, MatchesAGlobOfTheLargestSize) {
+  std::string pattern = "**", name = "x/y";
+  for (int i = 0; i < 126; ++i) {
+    pattern += "a*";
+    name += "ab";
+  }
+  const Authorizer authorizer =
+      Of({absl::StrCat("key_glob \"", pattern, R"(c" { policy = "read" })")});
+  EXPECT_TRUE(authorizer.Reads(Resource::kKey, name + "c"));
+  EXPECT_FALSE(authorizer.Reads(Resource::kKey, name + "/c"));
+  EXPECT_FALSE(authorizer.Reads(Resource::kKey, name + "cd"));
+}
+
 TEST(Authorizer, NamesTheRuleThatDecided) {
   const Authorizer authorizer = Of({R"(key_prefix "" { policy = "write" })",
                                     R"(key_glob "apps/*/secret/**" { policy = "deny" })"});

@@ -1,5 +1,4 @@
-// Glob patterns: `*` matches any bytes but `/`, `**` any bytes at all. Pure; the cost is the
-// product of both lengths.
+// Glob patterns: `*` matches any bytes but `/`, `**` any bytes at all. Pure.
 #ifndef KONSUL_CORE_ACL_POLICY_GLOB_H_
 #define KONSUL_CORE_ACL_POLICY_GLOB_H_
 
@@ -19,6 +18,9 @@ struct GlobMatch {
 
 // `pattern` has at most kGlobBytesMax bytes.
 GlobMatch MatchGlob(absl::string_view pattern, absl::string_view text);
+// Whether the text has the parts between the pattern's stars, in order. `whole` and `all_below`
+// need that, and this is much faster to find out.
+bool HasLiteralsOf(absl::string_view pattern, absl::string_view text);
 
 }  // namespace konsul::policy
 
