@@ -6,12 +6,12 @@
 
 #include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
+#include "core/acl/grant_parts.h"
 #include "core/acl/resolver.h"
 #include "core/base/check.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
 #include "core/fiber/mutex.h"
-#include "core/record/codec.h"
 
 namespace konsul::acl {
 namespace {
@@ -60,10 +60,12 @@ class AgentResolver final : public Resolver {
   };
 
   // Assignments expire by the server's clock, measured from the request, so this agent's wall clock
-  // does not matter.
-  absl::StatusOr<std::shared_ptr<Entry>> MakeEntry(Grants grants, Instant asked, Instant until) {
+  // does not matter. Suspends for a token with many rules. Reuses those of `previous`, or null.
+  absl::StatusOr<std::shared_ptr<Entry>> MakeEntry(Grants grants, Instant asked, Instant until,
+                                                   const Entry* previous) {
     const auto entry = std::make_shared<Entry>(*this);
-    KONSUL_RETURN_IF_ERROR(compiler.Compile(grants, *entry));
+    const auto pace = [&](size_t bytes) { return node_.long_reads.Work(bytes); };
+    KONSUL_RETURN_IF_ERROR(compiler.Compile(grants, *entry, previous, pace));
     entry->expires = grants.expires;
     entry->asked = asked;
     entry->until = until;
@@ -96,11 +98,13 @@ class AgentResolver final : public Resolver {
     if (!grants.ok() && !api::IsDenial(grants.status())) {
       return freshness == Freshness::kCached ? WhileDown(secret) : grants.status();
     }
+    cached = cache_.Find(secret);
+    const std::shared_ptr<Entry> previous = cached == nullptr ? nullptr : *cached;
     cache_.Erase(secret);
     KONSUL_RETURN_IF_ERROR(grants.status());
     grants->default_deny |= options.default_deny;
-    KONSUL_ASSIGN_OR_RETURN(const auto entry,
-                            MakeEntry(*std::move(grants), asked, asked + options.token_ttl));
+    KONSUL_ASSIGN_OR_RETURN(const auto entry, MakeEntry(*std::move(grants), asked,
+                                                        asked + options.token_ttl, previous.get()));
     if (entry->expired()) return TokenNotFound();
     cache_.Put(secret, entry);
     return entry;
@@ -110,10 +114,11 @@ class AgentResolver final : public Resolver {
     if (!absl::c_all_of(secret, absl::ascii_isprint)) return TokenNotFound();
     http::Request request = http::Request::Make("PUT", kResolvePath);
     request.headers.Set(kNamespacesHeader, "1");
+    request.headers.Set(kPartsHeader, "1");
     if (!secret.empty()) request.headers.Set("X-Consul-Token", secret);
     KONSUL_ASSIGN_OR_RETURN(const http::Response response,
                             ask_(request, kGrantsBytesMax, deadline));
-    if (response.status == 200) return record::Decode<Grants>(response.body);
+    if (response.status == 200) return DecodeGrants(response, node_.env.scheduler);
     if (response.status == 403) return absl::PermissionDeniedError(response.body);
     // This server has ACLs disabled, or predates them: the default policy is all there is.
     if (response.status == 401 || response.status == 404) {
@@ -134,9 +139,12 @@ class AgentResolver final : public Resolver {
           return source.expires != 0 &&
                  now >= entry->asked + Duration(source.expires - rest.resolved);
         });
-        KONSUL_ASSIGN_OR_RETURN(entry, MakeEntry(std::move(rest), entry->asked, entry->until));
-        cache_.Erase(secret);
-        cache_.Put(secret, entry);
+        const std::shared_ptr<Entry> previous = entry;
+        KONSUL_ASSIGN_OR_RETURN(
+            entry, MakeEntry(std::move(rest), entry->asked, entry->until, previous.get()));
+        // A server may have responded meanwhile, perhaps that the token is deleted.
+        cached = cache_.Find(secret);
+        if (cached != nullptr && *cached == previous) cache_.Put(secret, entry);
       }
       if (policy != DownPolicy::kDeny)
         entry->until = std::max(entry->until, node_.env.After(kRetry));

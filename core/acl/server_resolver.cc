@@ -6,6 +6,7 @@
 #include "core/acl/builtin.h"
 #include "core/acl/commands.h"
 #include "core/acl/credentials.h"
+#include "core/acl/grant_parts.h"
 #include "core/acl/resolver.h"
 #include "core/acl/runtime.h"
 #include "core/api/execute.h"
@@ -277,13 +278,16 @@ class ServerResolver final : public Resolver {
 
 api::Answer SendGrants(api::Call& call) {
   if (call.node.access == nullptr) return absl::UnauthenticatedError("ACL support disabled");
-  const std::unique_ptr<state::ReadTxn> txn = call.node.store.Read();
-  KONSUL_ASSIGN_OR_RETURN(const Token token, FindBySecret(call.node, *txn, call.caller.secret));
+  state::Pace pace = call.node.long_reads.BackgroundPace();
+  const state::PacedTables txn(call.node.store.Freeze(), pace);
+  KONSUL_ASSIGN_OR_RETURN(const Token token, FindBySecret(call.node, txn, call.caller.secret));
   state::WatchSet unwatched(false);
-  KONSUL_ASSIGN_OR_RETURN(Grants grants, GrantsOf(call.node, *txn, token, unwatched));
+  absl::StatusOr<Grants> read = GrantsOf(call.node, txn, token, unwatched);
+  KONSUL_RETURN_IF_ERROR(pace.status());
+  KONSUL_ASSIGN_OR_RETURN(Grants grants, std::move(read));
   if (!call.request.headers.Has(kNamespacesHeader))
     KONSUL_RETURN_IF_ERROR(Runtime::Of(call.node).resolver->compiler.Flatten(grants));
-  return http::Response{.body = record::Encode(grants)};
+  return EncodeGrants(std::move(grants), call.request, call.node.env.scheduler);
 }
 
 }  // namespace
