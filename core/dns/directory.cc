@@ -16,6 +16,7 @@
 #include "core/client/protocol.h"
 #include "core/dns/locality.h"
 #include "core/http/await.h"
+#include "core/http/reserve.h"
 #include "core/http/uri.h"
 #include "core/record/text.h"
 
@@ -238,10 +239,13 @@ absl::StatusOr<std::shared_ptr<const Places>> Directory::Find(Kind kind, absl::s
 }
 
 void Directory::Run(Lookup& lookup) {
-  if (lookups_.size() > options_.lookups_max) {
+  const absl::string_view name_space = NamespaceOf(lookup.key);
+  if (!http::FitsLimitOrReserve(options_.lookups_max, running_, name_space)) {
     lookup.found = absl::ResourceExhaustedError("too many names are being looked up");
   } else {
+    running_.Add(name_space, 1);
     lookup.found = Contain(env_.logger, "DNS lookup", [&] { return LookUp(lookup.key); });
+    running_.Remove(name_space, 1);
   }
   KONSUL_CHECK(lookups_.at(lookup.key).get() == &lookup, "two lookups of one name");
   lookups_.erase(lookup.key);

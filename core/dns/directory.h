@@ -85,6 +85,7 @@ class Directory {
   size_t bytes_ = 0;
   Holdings holdings_;                                                    // by namespace
   std::map<std::string, std::shared_ptr<Lookup>, std::less<>> lookups_;  // under way
+  Holdings running_;  // those of `lookups_` that were admitted, by namespace
   fiber::Group fibers_;
 };
 

@@ -242,6 +242,23 @@ TEST_F(DirectoryTest, OneNamespaceCannotFlushTheOthers) {
   EXPECT_TRUE(IsKnown("web"));
 }
 
+TEST_F(DirectoryTest, OneNamespaceLeavesLookupsToTheOthers) {
+  Start({.lookups_max = 32});
+  silent_ = true;
+  for (const char* name_space : {"greedy", "team"}) {
+    for (int n = 0; n < 40; ++n) {
+      group.Spawn("find", [=, this] {
+        EXPECT_FALSE(
+            directory_->Find(Kind::kService, absl::StrCat(n), env.After(1s), "", name_space).ok());
+      });
+    }
+    Run();
+  }
+  EXPECT_EQ(asked_.size(), 34U);
+  clock.now = clock.now + 1s;
+  Run();
+}
+
 TEST_F(DirectoryTest, ForgetsWhatNobodyAsksForFirst) {
   Start({.names_max = 2});
   for (const char* name : {"a", "b", "c"}) services_[name] = {"10.0.0.1", 2};
