@@ -185,9 +185,9 @@ void RaftDriver::NoteStall(uint64_t since) {
 std::string RaftDriver::ElectionReason(raft::LeaderLoss loss) const {
   using enum raft::LeaderLoss;
   if (loss == kTransfer) return "leadership transfer";
-  if (loss == kClosedConnection) return "the leader closed its connection, as when it stops";
   if (loss == kSlowDisk) return "slow disk: the followers sync much faster than this server";
   if (env_.clock.Now() < stalled_at_ + 2 * election_timeout_) return stall_;
+  if (loss == kClosedConnection) return "the leader closed its connection, as when it stops";
   if (loss == kSilentFollowers) return "lost messages: no majority responded to this server";
   if (loss == kSilentLeader)
     return "lost messages, unless the last leader's log reports a stall or a slow disk";
