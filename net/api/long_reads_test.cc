@@ -10,6 +10,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "core/acl/policy/rules.h"
 #include "core/kv/entry.h"
 #include "core/state/command.h"
@@ -132,11 +133,12 @@ TEST_F(LongReadsTest, NoEndpointReadsMoreThanAPieceInATurn) {
 TEST_F(LongReadsTest, CostlyAccessRulesShortenATurn) {
   PutMany(40);
   const auto rows_in_a_turn = [&](size_t policies) {
-    auto rules = std::make_shared<policy::Rules>();
-    for (size_t i = 0; i < policy::kGlobsMax; ++i) {
-      rules->all[static_cast<size_t>(policy::Resource::kKey)].glob[absl::StrCat("**/x", i)] =
-          policy::Access::kDeny;
-    }
+    std::string text;  // globs that only a search of the key rules out
+    for (size_t i = 0; i < policy::kGlobsMax; ++i)
+      absl::StrAppend(&text, "key_glob \"", std::string(i + 1, '~'), "\" { policy = \"deny\" }\n");
+    absl::StrReplaceAll({{"~", "~*"}}, &text);
+    const auto rules = std::make_shared<policy::Rules>(
+        policy::ParseRules(text, policy::UnknownKeys::kRefused).value());
     const policy::Authorizer rights(std::vector<policy::Source>(policies, {"p", rules}));
     CountingStore store(store_, scheduler_);
     fiber::Group group(scheduler_);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <tuple>
 #include <utility>
 
@@ -13,14 +14,17 @@
 #include "core/acl/policy/glob.h"
 #include "core/acl/policy/rules.h"
 #include "core/acl/policy/work.h"
+#include "core/base/check.h"
 
 namespace konsul::policy {
 namespace {
 
 using Match = Decision::Match;
 
-// For `work_done`: of one lookup or glob, and of matching a glob besides the name's bytes.
+// For `work_done`: of one lookup, and of matching a glob besides the name's bytes.
 constexpr size_t kRuleWork = 8, kMatchWork = 64;
+// A decision cannot suspend, so it denies once it has cost this much.
+constexpr size_t kDecisionWorkMax = 512 << 10;
 
 // An exact rule beats all others; otherwise the one with more literal bytes wins.
 size_t Specificity(Match match, absl::string_view pattern) {
@@ -40,6 +44,11 @@ bool Meets(Access rule, Access wanted) {
 
 std::tuple<size_t, size_t, Access> Rank(const Decision& rule) {
   return {Specificity(rule.match, rule.pattern), rule.source->rules->rank, rule.access};
+}
+
+// Stands in for the rules that a decision has no time for.
+Decision TooCostly(const Source& source, Resource resource, bool allowed) {
+  return {allowed, &source, resource, Match::kGlob, "(too many rules to evaluate)", Access::kDeny};
 }
 
 // As an HCL string needs it.
@@ -88,6 +97,8 @@ Decision Authorizer::Find(Resource resource, absl::string_view name, Access want
   const bool by_default = default_allow_ && resource != Resource::kAcl;
   Decision best{.allowed = Meets(by_default ? Access::kWrite : Access::kDeny, wanted),
                 .resource = resource};
+  std::optional<BytePairs> absent_pairs;
+  size_t match_work = 0;
   for (const Source& source : sources_) {
     const auto offer = [&](Match match, const Rules::ByName::value_type& rule) {
       const Decision next{
@@ -95,7 +106,7 @@ Decision Authorizer::Find(Resource resource, absl::string_view name, Access want
       if (best.source == nullptr || Rank(next) > Rank(best)) best = next;
     };
     const Rules::OfResource& rules = source.rules->of(resource);
-    work_done += kRuleWork * (1 + rules.prefix_lengths.size() + rules.glob.size());
+    work_done += kRuleWork * (1 + rules.prefix_lengths.size()) + rules.glob.size();
     if (const auto exact = rules.exact.find(name); !below && exact != rules.exact.end()) {
       offer(Match::kExact, *exact);
       continue;
@@ -107,11 +118,19 @@ Decision Authorizer::Find(Resource resource, absl::string_view name, Access want
       offer(Match::kPrefix, *prefix);
       break;
     }
-    for (const auto& glob : rules.glob) {
-      if (!HasLiteralsOf(glob.first, name)) continue;
-      work_done += kMatchWork + 2 * name.size();
-      const GlobMatch match = MatchGlob(glob.first, name);
-      if (below ? match.all_below : match.whole) offer(Match::kGlob, glob);
+    KONSUL_CHECK(rules.glob_filters.size() == rules.glob.size());
+    for (const auto& [pairs, pattern] : rules.glob_filters) {
+      if (!absent_pairs) absent_pairs = ~BytePairsOf(name);
+      if ((pairs & *absent_pairs).any()) continue;
+      const bool may_match = HasLiteralsOf(pattern, name);
+      const size_t work = pattern.size() + (may_match ? kMatchWork + 4 * name.size() : 0);
+      work_done += work;
+      match_work += work;
+      if (match_work > kDecisionWorkMax)
+        return TooCostly(source, resource, Meets(Access::kDeny, wanted));
+      if (!may_match) continue;
+      const GlobMatch match = MatchGlob(pattern, name);
+      if (below ? match.all_below : match.whole) offer(Match::kGlob, *rules.glob.find(pattern));
     }
   }
   return best;
@@ -130,6 +149,7 @@ Decision Authorizer::DecidePrefix(Resource resource, absl::string_view prefix,
                                   Access wanted) const {
   std::string lower;
   prefix = Normalized(resource, prefix, lower);
+  const size_t work_max = work_done + kDecisionWorkMax;
   const Decision base = Find(resource, prefix, wanted, true);
   if (!base.allowed) return base;
   for (const Source& source : sources_) {
@@ -139,6 +159,7 @@ Decision Authorizer::DecidePrefix(Resource resource, absl::string_view prefix,
       for (auto rule = named.lower_bound(prefix);
            rule != named.end() && absl::StartsWith(rule->first, prefix); ++rule) {
         if (Meets(rule->second, wanted)) continue;
+        if (work_done > work_max) return TooCostly(source, resource, false);
         // Another policy may have a stronger rule for the same name.
         const Decision merged = Find(resource, rule->first, wanted, match == Match::kPrefix);
         if (!merged.allowed) return merged;
@@ -146,10 +167,10 @@ Decision Authorizer::DecidePrefix(Resource resource, absl::string_view prefix,
     }
     for (const auto& [pattern, access] : rules.glob) {
       const Decision glob{false, &source, resource, Match::kGlob, pattern, access};
-      if (!Meets(access, wanted) && (base.source == nullptr || Rank(glob) > Rank(base)) &&
-          MatchGlob(pattern, prefix).some_below) {
-        return glob;
-      }
+      if (Meets(access, wanted) || (base.source != nullptr && Rank(glob) <= Rank(base))) continue;
+      work_done += kMatchWork + 4 * prefix.size();
+      if (work_done > work_max) return TooCostly(source, resource, false);
+      if (MatchGlob(pattern, prefix).some_below) return glob;
     }
   }
   return base;

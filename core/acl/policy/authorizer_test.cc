@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/acl/policy/denial.h"
 #include "core/acl/policy/rules.h"
+#include "core/acl/policy/work.h"
 #include "gtest/gtest.h"
 #include "rapidcheck/gtest.h"
 
@@ -141,6 +142,50 @@ TEST(Authorizer, MatchesAGlobOfTheLargestSize) {
   EXPECT_TRUE(authorizer.Reads(Resource::kKey, name + "c"));
   EXPECT_FALSE(authorizer.Reads(Resource::kKey, name + "/c"));
   EXPECT_FALSE(authorizer.Reads(Resource::kKey, name + "cd"));
+}
+
+std::vector<std::string> WithGlobs(absl::string_view before, absl::string_view after) {
+  std::vector<std::string> policies(256, R"(key_prefix "" { policy = "write" })");
+  for (std::string& rules : policies) {
+    for (size_t i = 0; i < kGlobsMax; ++i)
+      absl::StrAppend(&rules, "\nkey_glob \"", before, i, after, R"(" { policy = "deny" })");
+  }
+  return policies;
+}
+
+TEST(Authorizer, GlobsThatDoNotResembleTheNameCostLittle) {
+  const Authorizer rights = Of(WithGlobs("**/x", "/**"));
+  const size_t before = work_done;
+  EXPECT_TRUE(rights.Reads(Resource::kKey, "service/config/production/7"));
+  EXPECT_LT(work_done - before, 32u << 10);
+  EXPECT_FALSE(rights.Reads(Resource::kKey, "service/x7/a"));
+}
+
+TEST(Authorizer, DeniesWhatItHasNoTimeToDecide) {
+  const Authorizer rights = Of(WithGlobs("*", "*/"));
+  std::string name;  // has the literals of every glob, and matches none
+  for (size_t i = 0; i < kGlobsMax; ++i) absl::StrAppend(&name, i, "/");
+  const size_t before = work_done;
+  const Decision decision = rights.Decide(Resource::kKey, name, Access::kRead);
+  EXPECT_LT(work_done - before, 600u << 10);
+  EXPECT_FALSE(decision.allowed);
+  EXPECT_EQ(decision.pattern, "(too many rules to evaluate)");
+  EXPECT_TRUE(rights.Reads(Resource::kKey, "other"));
+}
+
+TEST(Authorizer, DeniesAPrefixWithTooManyOverriddenRules) {
+  const auto with = [](size_t overridden) {
+    std::string reads, writes = R"(key_prefix "" { policy = "write" })";
+    for (size_t i = 0; i < overridden; ++i) {
+      absl::StrAppend(&reads, "\nkey \"", i, R"(" { policy = "read" })");
+      absl::StrAppend(&writes, "\nkey \"", i, R"(" { policy = "write" })");
+    }
+    std::vector<std::string> policies(20, reads);
+    policies.push_back(writes);
+    return Of(policies);
+  };
+  EXPECT_TRUE(with(100).DecidePrefix(Resource::kKey, "", Access::kWrite).allowed);
+  EXPECT_FALSE(with(1000).DecidePrefix(Resource::kKey, "", Access::kWrite).allowed);
 }
 
 TEST(Authorizer, NamesTheRuleThatDecided) {

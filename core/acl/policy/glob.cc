@@ -41,4 +41,14 @@ bool HasLiteralsOf(absl::string_view pattern, absl::string_view text) {
   return true;
 }
 
+BytePairs BytePairsOf(absl::string_view text) {
+  BytePairs pairs;
+  for (size_t i = 1; i < text.size(); ++i) {
+    const size_t first = static_cast<unsigned char>(text[i - 1]);
+    const size_t second = static_cast<unsigned char>(text[i]);
+    if (first != '*' && second != '*') pairs.set((first * 31 + second) % pairs.size());
+  }
+  return pairs;
+}
+
 }  // namespace konsul::policy

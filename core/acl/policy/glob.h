@@ -2,6 +2,7 @@
 #ifndef KONSUL_CORE_ACL_POLICY_GLOB_H_
 #define KONSUL_CORE_ACL_POLICY_GLOB_H_
 
+#include <bitset>
 #include <cstddef>
 
 #include "absl/strings/string_view.h"
@@ -21,6 +22,11 @@ GlobMatch MatchGlob(absl::string_view pattern, absl::string_view text);
 // Whether the text has the parts between the pattern's stars, in order. `whole` and `all_below`
 // need that, and this is much faster to find out.
 bool HasLiteralsOf(absl::string_view pattern, absl::string_view text);
+
+// The pairs of adjacent bytes other than `*`, as a Bloom filter. A text can have the literals of a
+// pattern only if it has all of its bits.
+using BytePairs = std::bitset<256>;
+BytePairs BytePairsOf(absl::string_view text);
 
 }  // namespace konsul::policy
 

@@ -224,6 +224,8 @@ class Reader {
     Access& known = (rules.*match_).try_emplace(name, access).first->second;
     known = std::max(known, access);
     if (match_ != &Rules::OfResource::glob) return absl::OkStatus();
+    if (rules.glob_filters.size() < rules.glob.size())
+      rules.glob_filters.emplace_back(BytePairsOf(name), name);
     if (name.size() > kGlobBytesMax || absl::StrContains(name, "***")) {
       return Error(absl::StrCat("a glob has at most ", kGlobBytesMax, " bytes and no \"***\""));
     }

@@ -12,10 +12,12 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
+#include "core/acl/policy/glob.h"
 #include "core/acl/policy/resource.h"
 
 namespace konsul::policy {
@@ -30,6 +32,7 @@ struct Rules {
   struct OfResource {
     ByName exact, prefix, glob;
     std::set<size_t, std::greater<>> prefix_lengths;
+    std::vector<std::pair<BytePairs, std::string>> glob_filters;  // one for each of `glob`
   };
 
   // `namespace "name" { ... }` or `namespace_prefix "name" { ... }`.
