@@ -90,15 +90,36 @@ class AgentResolver final : public Resolver {
       queued_.NotifyAll();
       return WhileDown(secret);
     }
+    const Instant deadline = node_.env.After(cached == nullptr ? kFirstTimeout : kRefreshTimeout);
+    if (freshness != Freshness::kCached) return Load(secret, freshness, deadline);
+    // Concurrent requests would each fetch and compile all rules of the token.
+    const auto [loading, is_first] = loading_.emplace(secret);
+    if (!is_first) return AwaitLoad(secret, deadline);
+    const Resolved loaded = Load(secret, freshness, deadline);
+    loading_.erase(loading);
+    loaded_.NotifyAll();
+    return loaded;
+  }
+
+  Resolved AwaitLoad(absl::string_view secret, Instant deadline) {
+    const absl::Status waited = loaded_.Await([&] { return !loading_.contains(secret); }, deadline);
+    if (absl::IsCancelled(waited)) return waited;
+    const auto* cached = cache_.Find(secret);
+    if (cached != nullptr && (*cached)->IsCurrent()) return *cached;
+    // The token may be newer than the other request's denial.
+    return Load(secret, Freshness::kCached, deadline);
+  }
+
+  Resolved Load(absl::string_view secret, Freshness freshness, Instant deadline) {
+    const api::AclOptions& options = node_.options.acl;
     ++stats.misses;
     const Instant asked = node_.env.clock.Now();
-    absl::StatusOr<Grants> grants =
-        Fetch(secret, asked + (cached == nullptr ? kFirstTimeout : kRefreshTimeout));
+    absl::StatusOr<Grants> grants = Fetch(secret, deadline);
     if (absl::IsCancelled(grants.status())) return grants.status();
     if (!grants.ok() && !api::IsDenial(grants.status())) {
       return freshness == Freshness::kCached ? WhileDown(secret) : grants.status();
     }
-    cached = cache_.Find(secret);
+    const auto* cached = cache_.Find(secret);
     const std::shared_ptr<Entry> previous = cached == nullptr ? nullptr : *cached;
     cache_.Erase(secret);
     KONSUL_RETURN_IF_ERROR(grants.status());
@@ -106,7 +127,7 @@ class AgentResolver final : public Resolver {
     KONSUL_ASSIGN_OR_RETURN(const auto entry, MakeEntry(*std::move(grants), asked,
                                                         asked + options.token_ttl, previous.get()));
     if (entry->expired()) return TokenNotFound();
-    cache_.Put(secret, entry);
+    cache_.Put(secret, entry, 1, entry->home);
     return entry;
   }
 
@@ -144,7 +165,7 @@ class AgentResolver final : public Resolver {
             entry, MakeEntry(std::move(rest), entry->asked, entry->until, previous.get()));
         // A server may have responded meanwhile, perhaps that the token is deleted.
         cached = cache_.Find(secret);
-        if (cached != nullptr && *cached == previous) cache_.Put(secret, entry);
+        if (cached != nullptr && *cached == previous) cache_.Put(secret, entry, 1, entry->home);
       }
       if (policy != DownPolicy::kDeny)
         entry->until = std::max(entry->until, node_.env.After(kRetry));
@@ -161,6 +182,8 @@ class AgentResolver final : public Resolver {
   const Ask ask_;
   std::set<std::string> outdated_;  // with async-cache: secrets that Run has to refresh
   fiber::Condition queued_{node_.env.scheduler};
+  std::set<std::string, std::less<>> loading_;  // secrets that a request is fetching or compiling
+  fiber::Condition loaded_{node_.env.scheduler};
   Lru<std::shared_ptr<Entry>> cache_{kCachedTokensMax};
 };
 

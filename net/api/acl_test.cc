@@ -172,6 +172,34 @@ TEST_F(AclTest, AnAgentKeepsRightsForTheTtlAndThenFollowsTheDownPolicy) {
   EXPECT_FALSE(reads(secret));
 }
 
+TEST_F(AclTest, ConcurrentRequestsOfAnAgentFetchATokenOnceAndCompileItInSeveralSlices) {
+  std::string rules = R"(key "a" { policy = "read" })";
+  for (int i = 0; i < 3000; ++i) absl::StrAppend(&rules, "\nkey \"", i, R"(" { policy = "read" })");
+  const std::string secret = NewToken(rules);
+  int fetches = 0;
+  uint64_t fetched_in = 0;
+  const auto resolver = acl::MakeAgentResolver(
+      node_, [&](const http::Request& request, size_t, Instant) -> absl::StatusOr<http::Response> {
+        ++fetches;
+        http::Response response = Internal(request);
+        EXPECT_TRUE(scheduler_.Yield().ok());
+        fetched_in = scheduler_.switches();
+        return response;
+      });
+  int allowed = 0;
+  fiber::Group group(scheduler_);
+  for (int i = 0; i < 3; ++i) {
+    group.Spawn("request", [&] {
+      const auto identity = resolver->Resolve(secret, api::AccessControl::Freshness::kCached);
+      EXPECT_GT(scheduler_.switches(), fetched_in);
+      allowed += identity.ok() && (*identity)->authorizer.Reads(api::Resource::kKey, "a");
+    });
+  }
+  scheduler_.Run(clock_.now);
+  EXPECT_EQ(allowed, 3);
+  EXPECT_EQ(fetches, 1);
+}
+
 TEST_F(AclTest, TheCatalogPathOfAgentsNeedsTheSameRightsAsTheApi) {
   const std::string own = NewToken(R"(node "c1" { policy = "write" })");
   EXPECT_EQ(Brief("PUT /v1/catalog/register",
