@@ -61,6 +61,22 @@ TEST(RangeDelete, NeedsTheLevelAndMoreKeysThanTombstones) {
   EXPECT_FALSE(World(state::kLevelHistory).DeletesAsRange("t/"));
 }
 
+TEST(RangeDelete, TheTreesOfATransactionCountTogether) {
+  const auto ranges_among_three = [](uint64_t level) {
+    World world(level, 4);
+    txn::Txn txn;
+    for (const char* tree : {"a/", "b/", "c/"}) {
+      world.Fill(tree, 2, Verb::kLock);
+      txn.ops.emplace_back(kv::Op{Verb::kDeleteTree, tree});
+    }
+    EXPECT_EQ(world.Say(txn), "ok");
+    EXPECT_EQ(world.Rows(Table::kKv) + world.Rows(Table::kSessionKeys), 0U);
+    return world.store().Read()->Get(Table::kTombstones, "c/1") ? 0 : 1;
+  };
+  EXPECT_EQ(ranges_among_three(state::kLevelShares), 1);
+  EXPECT_EQ(ranges_among_three(state::kLevelZones), 0);
+}
+
 TEST(RangeDelete, HistoryAndReplicationGetEveryKey) {
   for (const auto& [prefix, range] : std::map<std::string, bool>{
            {"", false}, {"r", false}, {"r/", false}, {"r/x/", false}, {"rx", true}, {"t", true}}) {

@@ -79,20 +79,29 @@ absl::Status DeleteLocks(Effects& effects, absl::string_view prefix) {
 
 // First what says who holds them, then the keys, then their tombstones: the digest knows the order.
 OutcomeOr DeleteTree(Effects& effects, absl::string_view prefix) {
-  KONSUL_ASSIGN_OR_RETURN(const bool range, effects.tombstones().IsRange(effects.read(), prefix));
-  if (range) {
-    KONSUL_RETURN_IF_ERROR(DeleteLocks(effects, prefix));
+  const auto is_range_after = [&](size_t deleted) {
+    return effects.tombstones().IsRange(effects.read(), prefix, deleted);
+  };
+  KONSUL_ASSIGN_OR_RETURN(const bool is_large, is_range_after(0));
+  bool is_range = is_large;
+  if (!is_large && effects.tree_keys_deleted() > 0) {
+    KONSUL_ASSIGN_OR_RETURN(is_range, is_range_after(effects.tree_keys_deleted()));
+  }
+  const auto release = [&](const std::string& held) {
+    return effects.Delete(Table::kSessionKeys, held);
+  };
+  KONSUL_RETURN_IF_ERROR(is_large ? DeleteLocks(effects, prefix)
+                                  : InPieces(effects, prefix, HeldOf, release));
+  if (is_range) {
     KONSUL_RETURN_IF_ERROR(effects.DeletePrefix(Table::kKv, prefix));
     KONSUL_RETURN_IF_ERROR(state::Tombstones::AddRange(effects));
     return Outcome::Done();
   }
-  KONSUL_RETURN_IF_ERROR(InPieces(effects, prefix, HeldOf, [&](const std::string& held) {
-    return effects.Delete(Table::kSessionKeys, held);
-  }));
   state::Tombstones::Many deleted(effects.tombstones());
   KONSUL_RETURN_IF_ERROR(InPieces(effects, prefix, KeyOf, [&](std::string key) {
     KONSUL_RETURN_IF_ERROR(effects.Delete(Table::kKv, key));
     deleted.Add(std::move(key));
+    ++effects.tree_keys_deleted();
     return absl::OkStatus();
   }));
   KONSUL_RETURN_IF_ERROR(deleted.Finish(effects));

@@ -12,6 +12,8 @@ namespace konsul::server {
 
 namespace {
 
+constexpr Duration kLongApply = 1s;
+
 constexpr Duration kSlowApply = 5ms;
 // More than others take, as whoever writes or reads waits for it.
 constexpr size_t kRowsPerTurn = state::Pace::kRowsPerTurnMax / 2;
@@ -110,8 +112,15 @@ absl::Status Applier::ApplySome(size_t most, size_t rows_per_turn) {
     std::vector<std::string> results;
     KONSUL_RETURN_IF_ERROR(AwaitRoomFor([&]() -> absl::Status {
       state::Pace pace(rows_per_turn, [this] { return scheduler_.Yield(); });
+      const Instant attempt = clock_.Now();
       KONSUL_ASSIGN_OR_RETURN(results,
                               machine_.Apply(absl::MakeSpan(committed).subspan(done), pace));
+      if (const Duration time = clock_.Now() - attempt; pace.gave_way() && time > kLongApply) {
+        logger_.Warn("server", "a large write has delayed all other requests",
+                     {{"namespace", pace.name_space.empty() ? "default" : pace.name_space},
+                      {"index", machine_.applied().value},
+                      {"ms", ToMillis(time)}});
+      }
       return absl::OkStatus();
     }));
     applied_ = machine_.applied();

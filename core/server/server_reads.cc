@@ -17,7 +17,8 @@ constexpr Duration kRetryPause = 5ms;
 // Begins as Consul's text of a leader that has yet to catch up.
 absl::Status NotReady() {
   return absl::UnavailableError(
-      "Not ready to serve reads: this server is still catching up with the cluster; ask another");
+      "Not ready to serve reads: this server is still catching up with the cluster, or applying a "
+      "large write; try again or ask another");
 }
 
 }  // namespace

@@ -99,6 +99,8 @@ class Effects {
   Pace& pace() const { return pace_; }
   // Whether a replicated table was changed through this object.
   bool wrote_replicated() const { return wrote_replicated_; }
+  // Counts the keys of trees that were deleted one by one through this object.
+  size_t& tree_keys_deleted() { return tree_keys_deleted_; }
 
   // Both also keep the index of the table's last change, and of its last removal (TableInfo), and
   // run the triggers. `key` and `value` may not lie in the tables.
@@ -124,6 +126,7 @@ class Effects {
   absl::string_view author_;
   bool scoped_ = false;
   bool wrote_replicated_ = false;
+  size_t tree_keys_deleted_ = 0;
   Tombstones& tombstones_;
   const absl::Span<const Trigger> triggers_;
   RollingHash& digest_;

@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string>
 #include <utility>
 
 #include "absl/status/status.h"
@@ -41,6 +42,9 @@ class Pace {
   // The error of `yield`. What was read since may be cut short, and must not be committed.
   const absl::Status& status() const { return status_; }
   bool gave_way() const { return gave_way_; }
+
+  // The namespace of the command that gave way, for the log; empty for the default one.
+  std::string name_space = {};
 
  private:
   const size_t rows_per_turn_ = 0;

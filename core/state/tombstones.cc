@@ -48,13 +48,17 @@ absl::Status Tombstones::Many::Finish(Effects& effects) {
   return dropped_ ? AddRange(effects) : absl::OkStatus();
 }
 
-absl::StatusOr<bool> Tombstones::IsRange(const ReadTxn& txn, absl::string_view prefix) const {
-  const uint64_t level_needed = root_ == nullptr ? kLevelRangeDelete : kLevelShares;
+absl::StatusOr<bool> Tombstones::IsRange(const ReadTxn& txn, absl::string_view prefix,
+                                         size_t deleted_before) const {
+  const uint64_t level_needed =
+      root_ == nullptr && deleted_before == 0 ? kLevelRangeDelete : kLevelShares;
   if (recorded_ == nullptr || LevelOf(txn) < level_needed) return false;
+  constexpr size_t kTreesMax = 128;  // of a transaction
+  const size_t most = std::max(limit_ / kTreesMax, limit_ - std::min(limit_, deleted_before));
   size_t keys = 0;
   txn.ScanPrefix(Table::kKv, prefix,
-                 [&](absl::string_view, absl::string_view) { return ++keys <= limit_; });
-  if (keys <= limit_) return false;
+                 [&](absl::string_view, absl::string_view) { return ++keys <= most; });
+  if (keys <= most) return false;
   KONSUL_ASSIGN_OR_RETURN(const bool recorded, recorded_(txn, prefix));
   return !recorded;
 }

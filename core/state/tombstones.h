@@ -67,7 +67,9 @@ class Tombstones {
     bool dropped_ = false;
   };
   // Whether the keys with this prefix are deleted as a range. Reads at most `limit` + 1 of them.
-  absl::StatusOr<bool> IsRange(const ReadTxn& txn, absl::string_view prefix) const;
+  // From kLevelShares, the keys of the command's earlier trees count too, unless this one is tiny.
+  absl::StatusOr<bool> IsRange(const ReadTxn& txn, absl::string_view prefix,
+                               size_t deleted_before) const;
   // The command deletes such a range.
   static absl::Status AddRange(Effects& effects);
   // `key` exists again.

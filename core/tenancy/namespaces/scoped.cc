@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "absl/cleanup/cleanup.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
@@ -185,6 +186,9 @@ OutcomeOr Apply(Effects& root, const Scoped& scoped, InNamespace policy, ApplyIn
     return Outcome::Refused(absl::StrCat(kDenied, ": namespace \"", space->name,
                                          "\" is suspended; an operator can resume it"));
   }
+  const absl::Cleanup name_in_log = [&] {
+    if (root.pace().gave_way()) root.pace().name_space = space->name;
+  };
   if (policy != InNamespace::kChecked) {
     return Application(root, space->id, apply).Inside(scoped.command);
   }
