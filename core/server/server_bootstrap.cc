@@ -185,9 +185,12 @@ absl::Status ServerImpl::RunSearch() {
   Instant report_at = env_.After(kNoLeaderDelay);
   while (true) {
     KONSUL_RETURN_IF_ERROR(CheckOwnAddress());
-    KONSUL_RETURN_IF_ERROR(env_.Sleep(backoff.Next()));
+    const Instant due = env_.After(backoff.Next());
+    KONSUL_RETURN_IF_ERROR(env_.scheduler.SleepUntil(due));
+    // No election could succeed while this process was paused.
+    const bool was_paused = env_.clock.Now() > due + kSearchPauseMin;
     const bool takes_part = fence_ == Fence::kNone && !rollback_.active();
-    if ((raft_status().leader != NodeId() && takes_part) || IsClusterNew()) {
+    if ((raft_status().leader != NodeId() && takes_part) || IsClusterNew() || was_paused) {
       report_at = env_.After(kNoLeaderDelay);
     } else if (env_.clock.Now() >= report_at) {
       env_.logger.Warn("server", absl::StrCat("no cluster leader: ", WhyNoLeader()));
