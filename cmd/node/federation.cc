@@ -8,6 +8,7 @@
 #include "cmd/node/pool.h"
 #include "cmd/node/security.h"
 #include "core/api/admission.h"
+#include "core/api/namespaces.h"
 #include "core/base/status.h"
 #include "core/http/await.h"
 #include "core/http/uri.h"
@@ -196,7 +197,7 @@ http::Response Federation::Forward(const std::string& datacenter, const http::Re
   passed.headers.Add(kHopsHeader, node_.options.datacenter);
   token = runtime_.PortableToken(token);
   if (!token.empty()) passed.headers.Set("X-Consul-Token", token);
-  return wan_->Forward(datacenter, passed);
+  return wan_->Forward(datacenter, passed, api::ExpectedNamespace(node_, request));
 }
 
 }  // namespace konsul::node

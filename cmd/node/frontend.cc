@@ -13,6 +13,7 @@
 #include "core/agent/watch/plan.h"
 #include "core/anomaly/remedy/feature.h"
 #include "core/api/mesh.h"
+#include "core/api/namespaces.h"
 #include "core/api/optional.h"
 #include "core/api/reply.h"
 #include "core/base/check.h"
@@ -53,6 +54,21 @@ http::Handler Limiting(const Options& options, http::Handler next) {
   };
 }
 
+// Null for a missing, unknown or anonymous token. May suspend.
+std::shared_ptr<const api::Identity> VerifiedToken(api::Node& node, const http::Request& request) {
+  const std::string secret = api::TokenOf(request);
+  if (node.access == nullptr || secret.empty()) return nullptr;
+  const auto identity = node.access->Resolve(secret, api::AccessControl::Freshness::kCached);
+  return identity.ok() && (*identity)->accessor != api::kAnonymousAccessor ? *identity : nullptr;
+}
+
+// The tokens of a namespace are one team. In the default namespace, each token is one.
+std::string TeamOf(api::Node& node, const http::Request& request) {
+  const std::shared_ptr<const api::Identity> token = VerifiedToken(node, request);
+  if (token == nullptr) return "";
+  return token->home == api::kDefaultNamespace ? "token:" + token->accessor : token->home;
+}
+
 http::ServerOptions HttpOptions(api::Node& node, const Options& options,
                                 const net_api::Router& router, size_t descriptors_max,
                                 http2::Server* http2) {
@@ -60,8 +76,10 @@ http::ServerOptions HttpOptions(api::Node& node, const Options& options,
   out.drain_grace = kDrainGrace;
   if (node.options.server) out.replies = &node.replies;
   out.request_bytes_max = options.request_bytes_max;
+  out.namespace_of = std::bind_front(&api::ExpectedNamespace, std::cref(node));
   out.descriptors_max = descriptors_max;
   out.connections_per_client_max = options.http_max_conns_per_client;
+  if (node.options.acl.enabled) out.team_of = std::bind_front(&TeamOf, std::ref(node));
   if (options.http_header_bytes_max > 0) out.limits.head_bytes_max = options.http_header_bytes_max;
   out.limits.body_bytes_max = std::max(kBodyBytesMax, TxnBytesMax(options));
   out.uploads = [&router](const http::Request& request) {
@@ -76,12 +94,7 @@ http::ServerOptions HttpOptions(api::Node& node, const Options& options,
 http::Identify Identifying(api::Node& node) {
   return [&node](const http::Request& request) {
     http::Holder holder = http::ByAddress(request);
-    const std::string secret = api::TokenOf(request);
-    if (node.access == nullptr || secret.empty()) return holder;
-    const auto identity = node.access->Resolve(secret, api::AccessControl::Freshness::kCached);
-    if (identity.ok() && (*identity)->accessor != api::kAnonymousAccessor) {
-      holder.accessor = (*identity)->accessor;
-    }
+    if (const auto token = VerifiedToken(node, request)) holder.accessor = token->accessor;
     return holder;
   };
 }
@@ -102,7 +115,8 @@ http2::ServerOptions Http2Options(api::Node& node, const http::ServerOptions& ht
           .replies = http.replies,
           .uploads = http.uploads,
           .for_clients = true,
-          .identify = Identifying(node)};
+          .identify = Identifying(node),
+          .namespace_of = http.namespace_of};
 }
 
 bool Blocks(const net_api::Router& router, const http::Request& request) {

@@ -3,8 +3,10 @@
 #include <optional>
 #include <utility>
 
+#include "absl/cleanup/cleanup.h"
 #include "cmd/node/tasks.h"
 #include "core/api/federation.h"
+#include "core/base/check.h"
 #include "core/base/status.h"
 #include "core/features/runtimes.h"
 #include "core/idempotency/receipts.h"
@@ -16,13 +18,47 @@
 namespace konsul::node {
 namespace {
 
+// A namespace's part of the writes that a server has under way (docs/reference/limits.md#writes).
+// With five servers, it stays below Raft's limit of uncommitted data.
+class WriteWindow {
+ public:
+  explicit WriteWindow(fiber::Scheduler& scheduler) : waiting_(scheduler) {}
+
+  // Suspends while the window is full. ResourceExhausted at the deadline, or Cancelled.
+  absl::Status Enter(size_t bytes, Instant deadline) {
+    for (bool its_turn = waiting_.empty(); !its_turn || used_ >= kBytesMax; its_turn = true) {
+      const absl::Status woken = waiting_.Wait(deadline);
+      if (absl::IsDeadlineExceeded(woken))
+        return absl::ResourceExhaustedError("Too many writes of this namespace are waiting");
+      KONSUL_RETURN_IF_ERROR(woken);
+    }
+    used_ += kOverheadBytes + bytes;
+    if (used_ < kBytesMax) waiting_.WakeOne();
+    return absl::OkStatus();
+  }
+  void Leave(size_t bytes) {
+    KONSUL_CHECK(used_ >= kOverheadBytes + bytes);
+    used_ -= kOverheadBytes + bytes;
+    if (used_ < kBytesMax) waiting_.WakeOne();
+  }
+
+ private:
+  static constexpr size_t kBytesMax = 8 << 20, kOverheadBytes = 4 << 10;
+
+  size_t used_ = 0;
+  fiber::WaitList waiting_;
+};
+
 // Puts each command into the namespace's envelope.
 class ScopedConsensus final : public server::Consensus {
  public:
   ScopedConsensus(api::Node& root, const tenant::Namespace& space)
-      : root_(root), name_(space.name), id_(space.id) {}
+      : root_(root), name_(space.name), id_(space.id), window_(root.env.scheduler) {}
 
   absl::StatusOr<std::string> Execute(std::string command, Instant deadline) override {
+    const size_t size = command.size();
+    KONSUL_RETURN_IF_ERROR(window_.Enter(size, deadline));
+    const absl::Cleanup leave = [&] { window_.Leave(size); };
     // Receipts belong to no namespace, so their envelope is the outer one.
     idempotency::Once once;
     const bool keyed = state::CommandKind(command) == idempotency::Once::kCommand &&
@@ -55,6 +91,7 @@ class ScopedConsensus final : public server::Consensus {
   api::Node& root_;
   const std::string name_;
   const uint64_t id_;
+  WriteWindow window_;
 };
 
 // Resolves tokens to their rights in the namespace.

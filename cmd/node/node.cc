@@ -26,6 +26,7 @@
 #include "core/agent/agent.h"
 #include "core/agent/remote_catalog.h"
 #include "core/agent/server_catalog.h"
+#include "core/api/namespaces.h"
 #include "core/api/node.h"
 #include "core/api/optional.h"
 #include "core/api/quorum.h"
@@ -364,6 +365,7 @@ http2::ServerOptions ServerApi::AgentOptions(const http2::Limits& limits) const 
     return BodyBytesMax(request, api::kValueBytesMax, api::kTxnBodyBytesMax);
   };
   out.replies = &node_.replies;
+  out.namespace_of = std::bind_front(&api::ExpectedNamespace, std::cref(node_));
   out.request_bytes_max = options_.request_bytes_max;
   out.limits.silence *= options_.timeout_factor;
   return out;

@@ -9,6 +9,7 @@
 #include "core/acl/grant_parts.h"
 #include "core/acl/resolver.h"
 #include "core/acl/runtime.h"
+#include "core/acl/tenancy.h"
 #include "core/api/execute.h"
 #include "core/api/federation.h"
 #include "core/api/long_reads.h"
@@ -68,6 +69,12 @@ class ServerResolver final : public Resolver {
       ForgetDeleted();
       if (!node_.env.Sleep(failing_ ? interval / 4 : interval).ok()) return;
     }
+  }
+
+  std::string HomeOf(absl::string_view secret) override {
+    if (const auto* known = cache_.Find(secret)) return (*known)->home;
+    const absl::StatusOr<Token> token = FindBySecret(node_, *node_.store.Read(), secret);
+    return std::string(token.ok() ? NamespaceOf(*token) : api::kDefaultNamespace);
   }
 
  private:
@@ -257,7 +264,7 @@ class ServerResolver final : public Resolver {
     KONSUL_RETURN_IF_ERROR(grants.status());
     KONSUL_RETURN_IF_ERROR(compiler.Compile(*grants, *entry, previous.get(), pace));
     entry->expires = std::min(grants->expires, grants->NextChange());
-    cache_.Put(secret, entry);
+    cache_.Put(secret, entry, 1, entry->home);
     return entry;
   }
 

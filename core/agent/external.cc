@@ -7,10 +7,12 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "core/agent/check_options.h"
 #include "core/agent/result_tags.h"
 #include "core/base/check.h"
 #include "core/base/hash.h"
+#include "core/base/reserve.h"
 #include "core/base/status.h"
 #include "core/catalog/node.h"
 #include "core/client/follower.h"
@@ -31,6 +33,12 @@ constexpr Duration kDefaultInterval = 30s;  // as in consul-esm
 constexpr Duration kFirstRunMax = 5s;
 constexpr Duration kOutputInterval = 5min;  // between writes that change only the output
 constexpr size_t kRowBytesMax = 256 << 10;
+
+absl::StatusOr<http::Request> ParsedGet(absl::string_view target) {
+  http::Request request = http::Request::Make("GET", target);
+  KONSUL_RETURN_IF_ERROR(http::ParseTarget("GET", target, request.path, request.query));
+  return request;
+}
 
 // Whether the definition names something to run, rather than a TTL, an alias or nothing.
 bool IsRunnable(JsonView definition) {
@@ -109,9 +117,36 @@ absl::StatusOr<http::Response> ExternalChecks::Call(http::Request request) {
   KONSUL_ASSIGN_OR_RETURN(http::Response response, http::Await(env_, api_, std::move(request)));
   if (response.status == 200) return response;
   KONSUL_RETURN_IF_ERROR(http::GatherBody(env_, response, kRowBytesMax));
+  if (response.status == 413) return absl::OutOfRangeError(response.body);
   const bool is_stale = response.status == 409 && absl::StrContains(response.body, "is stale");
   return absl::Status(is_stale ? absl::StatusCode::kAborted : absl::StatusCode::kUnavailable,
                       absl::StrCat(response.status, " ", response.body));
+}
+
+absl::Status ExternalChecks::ReadRows(http::Response& response,
+                                      absl::FunctionRef<absl::Status(json::value)> visit) {
+  const auto read = [&](absl::string_view, std::optional<absl::string_view> text) {
+    absl::StatusOr<json::value> row = record::ParseJson(text.value_or(""));
+    return row.ok() ? visit(*std::move(row)) : row.status();
+  };
+  return subscription::ReadChanges(env_, response, kRowBytesMax, read).status();
+}
+
+absl::Status ExternalChecks::ReadEachNamespace(absl::string_view target,
+                                               absl::FunctionRef<absl::Status(json::value)> visit) {
+  const auto get = [&](absl::string_view list, absl::FunctionRef<absl::Status(json::value)> each) {
+    KONSUL_ASSIGN_OR_RETURN(http::Request request, ParsedGet(list));
+    KONSUL_ASSIGN_OR_RETURN(http::Response response, Call(std::move(request)));
+    return ReadRows(response, each);
+  };
+  std::vector<std::string> names;
+  absl::Status status = get("/v1/namespaces", [&](const json::value& row) {
+    names.push_back(JsonView(row)["Name"].Text());
+    return absl::OkStatus();
+  });
+  for (const std::string& name : names)
+    status.Update(get(absl::StrReplaceAll(target, {{"ns=*", "ns=" + name}}), visit));
+  return status;
 }
 
 void ExternalChecks::Follow(absl::string_view target,
@@ -120,8 +155,7 @@ void ExternalChecks::Follow(absl::string_view target,
   client::Follower follower(
       env_, {.interval = 1s, .backoff = {1s, 5s}, .jitter = env_.random.Fork(target)});
   const auto poll = [&]() -> absl::Status {
-    http::Request request = http::Request::Make("GET", target);
-    KONSUL_RETURN_IF_ERROR(http::ParseTarget("GET", target, request.path, request.query));
+    KONSUL_ASSIGN_OR_RETURN(http::Request request, ParsedGet(target));
     follower.Prepare(request.query);
     request.target = http::BuildTarget(request.path, request.query);
     KONSUL_ASSIGN_OR_RETURN(http::Response response, Call(std::move(request)));
@@ -129,20 +163,17 @@ void ExternalChecks::Follow(absl::string_view target,
       Warn(absl::PermissionDeniedError(
           "acl.tokens.external_checks cannot read all nodes and services"));
     }
-    const auto read = [&](absl::string_view, std::optional<absl::string_view> text) {
-      absl::StatusOr<json::value> row = record::ParseJson(text.value_or(""));
-      return row.ok() ? visit(*std::move(row)) : row.status();
-    };
-    KONSUL_RETURN_IF_ERROR(subscription::ReadChanges(env_, response, kRowBytesMax, read).status());
+    KONSUL_RETURN_IF_ERROR(ReadRows(response, visit));
     follower.Take(response);
     return absl::OkStatus();
   };
   while (follower.Wait().ok()) {
     absl::Status status = poll();
+    const bool is_too_large = absl::IsOutOfRange(status) && absl::StrContains(target, "ns=*");
+    if (is_too_large) status = ReadEachNamespace(target, visit);
     status.Update(done(status.ok()));
-    if (status.ok()) continue;
-    follower.Fail();
-    Warn(status);
+    if (!status.ok() || is_too_large) follower.Fail();
+    if (!status.ok()) Warn(status);
   }
 }
 
@@ -178,10 +209,12 @@ void ExternalChecks::FollowChecks() {
     // Every namespace shows the checks of the node itself.
     const bool is_copy = row["ServiceID"].IsEmpty() && std::get<0>(key) != "default";
     if (is_copy || !IsRunnable(row["Definition"])) return absl::OkStatus();
-    if (entries_.size() == kChecksMax && !entries_.contains(key)) {
+    const bool is_new = !entries_.contains(key);
+    if (is_new && !FitsLimitOrReserve(kChecksMax, by_namespace_, std::get<0>(key))) {
       Warn(absl::ResourceExhaustedError("only 100,000 external checks are run"));
       return absl::OkStatus();
     }
+    if (is_new) by_namespace_.Add(std::get<0>(key), 1);
     Entry& entry = entries_[key];
     const JsonView before(entry.row);
     if (before["Definition"].Value() != row["Definition"].Value() ||
@@ -197,6 +230,7 @@ void ExternalChecks::FollowChecks() {
     for (auto it = entries_.begin(); complete && it != entries_.end();) {
       const bool is_gone = it->second.listed != listing;
       if (is_gone) Withdraw(it->first, it->second);
+      if (is_gone) by_namespace_.Remove(std::get<0>(it->first), 1);
       it = is_gone ? entries_.erase(it) : std::next(it);
     }
     ++listing;

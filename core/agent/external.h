@@ -23,6 +23,7 @@
 #include "core/agent/probe.h"
 #include "core/agent/targets.h"
 #include "core/agent/verdict.h"
+#include "core/base/holdings.h"
 #include "core/env/env.h"
 #include "core/http/message.h"
 
@@ -77,6 +78,11 @@ class ExternalChecks {
   // Calls `visit` for each row of each new result of a query, and `done` after its last row.
   void Follow(absl::string_view target, absl::FunctionRef<absl::Status(boost::json::value)> visit,
               absl::FunctionRef<absl::Status(bool complete)> done);
+  // Reads the lists that `target` has for `ns=*` one by one, as together they can be too large.
+  absl::Status ReadEachNamespace(absl::string_view target,
+                                 absl::FunctionRef<absl::Status(boost::json::value)> visit);
+  absl::Status ReadRows(http::Response& response,
+                        absl::FunctionRef<absl::Status(boost::json::value)> visit);
   void FollowRunners();
   void FollowChecks();
   // Starts or stops the job, after a change of the row or of the runners.
@@ -101,6 +107,7 @@ class ExternalChecks {
   const Probe probe_;
   std::set<std::string> runners_;
   std::map<Key, Entry> entries_;
+  Holdings by_namespace_;  // of `entries_`
   std::set<std::pair<Instant, Key>> due_;
   size_t owned_ = 0, running_ = 0;
   Instant warn_at_ = Instant::Past();

@@ -13,6 +13,7 @@
 #include "core/api/namespaces.h"
 #include "core/base/crc32c.h"
 #include "core/base/fixed.h"
+#include "core/base/reserve.h"
 #include "core/base/status.h"
 #include "core/record/codec.h"
 #include "core/record/codec_impl.h"
@@ -86,6 +87,7 @@ absl::StatusOr<std::vector<Registration>> RegistrationFiles::Load() {
     }
     known_[absl::AsciiStrToLower(read->service.id)] = {number, bytes->size()};
     root_.bytes_ += bytes->size();
+    own_bytes_ += bytes->size();
     next_sequence_ = std::max(next_sequence_, read->sequence + 1);
     all.push_back(*std::move(read));
   }
@@ -147,11 +149,13 @@ absl::Status RegistrationFiles::Store(Registration registration) {
   const std::string key = absl::AsciiStrToLower(registration.service.id);
   const auto it = known_.find(key);
   const Known before = it == known_.end() ? Known{} : it->second;
-  if (it == known_.end() && root_.count_ >= kMost) {
+  if (it == known_.end() && !FitsLimitOrReserve(kMost, root_.count_, known_.size())) {
     return absl::FailedPreconditionError(
         absl::StrCat("This agent has ", kMost, " services, the most it takes: deregister some"));
   }
-  if (root_.bytes_ - before.bytes + bytes.size() > kBytesMax) {
+  const size_t growth = bytes.size() - before.bytes;  // modulo 2^64
+  if (root_.bytes_ + growth > kBytesMax && bytes.size() > before.bytes &&
+      !FitsReserve(kBytesMax, root_.bytes_ + growth, own_bytes_ + growth)) {
     return absl::FailedPreconditionError(
         absl::StrCat("The services and checks of this agent would take more than ", kBytesMax,
                      " bytes together: deregister some"));
@@ -160,7 +164,8 @@ absl::Status RegistrationFiles::Store(Registration registration) {
   KONSUL_RETURN_IF_ERROR(Write(PathOf(number), bytes));
   next_number_ = std::max(next_number_, number + 1);
   ++next_sequence_;
-  root_.bytes_ += bytes.size() - before.bytes;
+  root_.bytes_ += growth;
+  own_bytes_ += growth;
   if (!known_.contains(key)) ++root_.count_;
   known_[key] = {number, bytes.size()};
   return absl::OkStatus();
@@ -173,6 +178,7 @@ absl::Status RegistrationFiles::Remove(absl::string_view service_id) {
   if (!removed.ok() && !absl::IsNotFound(removed)) return removed;
   KONSUL_RETURN_IF_ERROR(disk_.SyncDir(kDirectory));
   root_.bytes_ -= it->second.bytes;
+  own_bytes_ -= it->second.bytes;
   --root_.count_;
   known_.erase(it);
   return absl::OkStatus();

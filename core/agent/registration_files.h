@@ -24,7 +24,7 @@ namespace konsul::agent {
 class RegistrationFiles {
  public:
   static constexpr size_t kMost = 4096;
-  static constexpr size_t kBytesMax = 16 << 20;  // of all together
+  static constexpr size_t kBytesMax = 16 << 20;  // of all together, without the reserves
 
   // All outlive it. The files of another namespace count against the limits of `root`, which has
   // those of the default one; there is one call at a time among all of them.
@@ -73,6 +73,7 @@ class RegistrationFiles {
   const std::string prefix_;  // of the file names
   std::set<std::string> namespaces_;
   std::map<std::string, Known> known_;  // by the service's id, in lower case
+  size_t own_bytes_ = 0;
   // These count in the root only.
   size_t count_ = 0, bytes_ = 0;
   bool has_directory_ = false;

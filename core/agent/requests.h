@@ -27,11 +27,15 @@ api::Answer SetMaintenance(api::Call& call, bool enable, CheckDefinition check);
 template <typename Row, typename Visit>
 absl::Status ForEachPaced(api::Call& call, const std::map<std::string, Row>& rows, Visit visit) {
   constexpr size_t kRowsPerTurn = 128;
+  api::LongReads& reads = call.node.long_reads;
+  size_t work = 0;
   auto row = rows.begin();
   for (size_t count = 1; row != rows.end(); ++count, ++row) {
-    if (count % kRowsPerTurn == 0) {
+    work += reads.TakeAuthorizationWork();
+    if (count % kRowsPerTurn == 0 || work > reads.options().piece_bytes) {
       const std::string key = row->first;
       KONSUL_RETURN_IF_ERROR(call.node.env.scheduler.YieldInBackground());
+      work = 0;
       row = rows.lower_bound(key);
       if (row == rows.end()) break;
     }

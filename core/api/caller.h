@@ -74,6 +74,11 @@ class AccessControl {
   virtual absl::StatusOr<std::shared_ptr<const Identity>> ResolveIn(absl::string_view name_space,
                                                                     absl::string_view secret,
                                                                     Freshness freshness);
+  // The token's namespace as far as this node knows it now, or else the default one. It verifies
+  // nothing and never suspends.
+  virtual std::string HomeOf(absl::string_view /*secret*/) {
+    return std::string(kDefaultNamespace);
+  }
 
   Stats stats;
 };

@@ -311,6 +311,7 @@ http::Response AnswerIn(const Endpoint& endpoint, Node& root, const http::Reques
   Call call{.node = node != nullptr && endpoint.tenancy == Tenancy::kScoped ? *node : root,
             .request = request,
             .rest = rest};
+  root.env.scheduler.SetOwner(node != nullptr ? name_space : kDefaultNamespace);
   call.caller.name_space = name_space;
   call.inherits_namespace = name.ok() && !named;
   if (node != nullptr) call.held.push_back(node);

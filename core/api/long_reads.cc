@@ -8,8 +8,8 @@
 #include "core/api/segments.h"
 #include "core/base/check.h"
 #include "core/base/mutation.h"
+#include "core/base/reserve.h"
 #include "core/base/status.h"
-#include "core/http/reserve.h"
 
 namespace konsul::api {
 
@@ -20,7 +20,7 @@ absl::Status LongReads::AwaitTurn() {
 }
 
 absl::Status LongReads::Work(size_t bytes) {
-  Count(kRowBytes + bytes);
+  Count(kRowBytes + bytes + TakeAuthorizationWork());
   return AwaitTurn();
 }
 
@@ -30,10 +30,17 @@ void LongReads::Count(size_t bytes) {
   turn_bytes_ += bytes;
 }
 
+size_t LongReads::TakeAuthorizationWork() {
+  const size_t work = work_turn_ == env_.scheduler.switches() ? policy::work_done - work_seen_ : 0;
+  work_turn_ = env_.scheduler.switches();
+  work_seen_ = policy::work_done;
+  return work > 4 * kRowBytes ? work : 0;
+}
+
 absl::Status LongReads::Enter(const state::TableStore* owner) {
   const auto own = open_by_owner_.find(owner);
   // It does not queue behind other namespaces.
-  if (!http::FitsReserve(options_.most, open_, own == open_by_owner_.end() ? 0 : own->second))
+  if (!FitsReserve(options_.most, open_, own == open_by_owner_.end() ? 0 : own->second))
     KONSUL_RETURN_IF_ERROR(AwaitRoom());
   ++open_;
   ++open_by_owner_[owner];
@@ -105,6 +112,7 @@ const absl::Status& FrozenTables::BecomeLong() const {
 
 bool FrozenTables::GiveWay() const {
   fiber::Scheduler& scheduler = reads_.env_.scheduler;
+  reads_.Count(reads_.TakeAuthorizationWork());
   // A task may open several FrozenTables in one turn. They share that turn's budget.
   const bool spent =
       reads_.turn_ == scheduler.switches() && reads_.turn_bytes_ >= reads_.options_.piece_bytes;
@@ -112,11 +120,13 @@ bool FrozenTables::GiveWay() const {
   if (goes_on && !scheduler.Fires(BuggifySite::kForcedYield)) return status_.ok();
   if (!BecomeLong().ok()) return false;
   status_ = scheduler.YieldInBackground();
+  reads_.TakeAuthorizationWork();  // that of other fibers
   if (status_.ok()) room_ = reads_.options_.piece_bytes;
   return status_.ok();
 }
 
 const absl::Status& FrozenTables::Work(size_t bytes) const {
+  bytes += reads_.TakeAuthorizationWork();
   if (bytes > room_) {
     room_ = 0;
     if (!GiveWay()) return status_;
@@ -146,14 +156,7 @@ void FrozenTables::Scan(
   reads_.Count(LongReads::kRowBytes);  // also a scan that finds nothing takes time
   const auto shown = [&](absl::string_view key, absl::string_view value) {
     Count(key, value);
-    const size_t work_before = policy::work_done;
-    const bool more = visit(key, value);
-    // A row's own cost covers the decisions of an ordinary token.
-    if (const size_t work = policy::work_done - work_before; work > 4 * LongReads::kRowBytes) {
-      reads_.Count(work);
-      room_ -= std::min(room_, work);
-    }
-    return more && GiveWay();
+    return visit(key, value) && GiveWay();
   };
   const state::ReadTxn& tables = *tables_;
   if (typeid(tables) != typeid(FilteredTables)) return tables.Scan(table, from, shown);

@@ -57,6 +57,8 @@ class LongReads {
   absl::Status AwaitTurn();
   // After work on a row of so many bytes that was read before: suspends as AwaitTurn does.
   absl::Status Work(size_t bytes);
+  // What access rules have cost since the last call in this slice, beyond the cost of a row.
+  size_t TakeAuthorizationWork();
   // For code that knows nothing of the scheduler.
   state::Pace BackgroundPace() const {
     return {state::Pace::kRowsPerTurnMax, [this] { return env_.scheduler.YieldInBackground(); }};
@@ -78,8 +80,10 @@ class LongReads {
   // Of each namespace, by its tables; never iterated.
   std::map<const state::TableStore*, size_t> open_by_owner_;
   size_t waiting_ = 0;
-  uint64_t turn_ = 0;      // the last one in which somebody read, by the scheduler's switches
-  size_t turn_bytes_ = 0;  // of the rows that were looked at in it
+  uint64_t turn_ = 0;       // the last one in which somebody read, by the scheduler's switches
+  size_t turn_bytes_ = 0;   // of the rows that were looked at in it
+  uint64_t work_turn_ = 0;  // of the last TakeAuthorizationWork
+  size_t work_seen_ = 0;    // policy::work_done at that time
   fiber::WaitList left_;
   std::list<FrozenTables*> paused_;  // the first one for longest
 };

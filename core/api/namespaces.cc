@@ -53,6 +53,12 @@ bool MayNameOne(absl::string_view body) {
          }) != body.end();
 }
 
+std::string NamedInHead(const http::Request& request) {
+  absl::string_view given = request.Query("ns").value_or("");
+  if (given.empty()) given = request.headers.Get(kNamespaceHeader).value_or("");
+  return absl::AsciiStrToLower(given);
+}
+
 }  // namespace
 
 absl::Status ValidateNamespace(absl::string_view name) {
@@ -72,10 +78,16 @@ absl::Status NoSuchNamespace(absl::string_view name) {
   return absl::InvalidArgumentError(absl::StrCat("Namespace \"", name, "\" does not exist"));
 }
 
+std::string ExpectedNamespace(const Node& root, const http::Request& request) {
+  std::string name = NamedInHead(request);
+  if (!name.empty() && root.namespaces != nullptr && root.namespaces->Find(name) != nullptr)
+    return name;
+  if (name == kDefaultNamespace || root.access == nullptr) return std::string(kDefaultNamespace);
+  return root.access->HomeOf(TokenOf(request));
+}
+
 absl::StatusOr<std::string> NamespaceOf(const Endpoint& endpoint, const http::Request& request) {
-  absl::string_view given = request.Query("ns").value_or("");
-  if (given.empty()) given = request.headers.Get(kNamespaceHeader).value_or("");
-  std::string name = absl::AsciiStrToLower(given);
+  std::string name = NamedInHead(request);
   // Their handlers read it: a peer's namespace, and that of the intentions for all namespaces.
   if (!name.empty() && endpoint.name == "meshVirtualAddress" &&
       !request.Query("peer").value_or("").empty())

@@ -37,6 +37,9 @@ class Namespaces {
 absl::Status ValidateNamespace(absl::string_view name);
 // InvalidArgument: clients would take 404 for an empty result.
 absl::Status NoSuchNamespace(absl::string_view name);
+// The existing namespace whose queue a request joins before it runs. It ignores the body, and never
+// suspends.
+std::string ExpectedNamespace(const Node& root, const http::Request& request);
 
 // The namespace in `?ns`, the header or the JSON body, in lower case: a valid name, kAllNamespaces,
 // or empty if there is none. The body takes precedence. InvalidArgument if the body names several.

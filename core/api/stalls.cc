@@ -5,9 +5,11 @@ namespace konsul::api {
 Stalls::Stalls(Node& node, Duration election_timeout) : slices_(node.env.scheduler.slices()) {
   slices_.stall_min = election_timeout / 2;
   slices_.on_stall = [&logger = node.env.logger](const fiber::Slice& slice) {
-    logger.Warn(
-        "agent", "the event loop stalled",
-        {{"task", slice.task}, {"ms", ToMillis(slice.time)}, {"cpu_ms", ToMillis(slice.cpu_time)}});
+    logger.Warn("agent", "the event loop stalled",
+                {{"task", slice.task},
+                 {"namespace", slice.owner},
+                 {"ms", ToMillis(slice.time)},
+                 {"cpu_ms", ToMillis(slice.cpu_time)}});
   };
 }
 

@@ -1,7 +1,7 @@
 #include "core/api/streams.h"
 
 #include "absl/strings/str_cat.h"
-#include "core/http/reserve.h"
+#include "core/base/reserve.h"
 
 namespace konsul::api {
 
@@ -10,7 +10,7 @@ absl::Status Streams::Check(size_t prefixes) const {
     return absl::InvalidArgumentError(
         absl::StrCat("Too many prefixes (", prefixes, " > ", options.prefixes_max, ")"));
   }
-  if (!http::FitsLimitOrReserve(options.streams_max, open, own_open)) {
+  if (!FitsLimitOrReserve(options.streams_max, open, own_open)) {
     return absl::ResourceExhaustedError(
         absl::StrCat("Too many streams (", options.streams_max, ") on this server"));
   }
@@ -28,7 +28,7 @@ void Streams::CountState(int change) {
 }
 
 bool Streams::HasRoomForState() const {
-  return http::FitsLimitOrReserve(options.states_max, states, own_states);
+  return FitsLimitOrReserve(options.states_max, states, own_states);
 }
 
 }  // namespace konsul::api

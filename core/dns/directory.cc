@@ -12,11 +12,11 @@
 #include "absl/strings/strip.h"
 #include "core/base/check.h"
 #include "core/base/contain.h"
+#include "core/base/reserve.h"
 #include "core/base/status.h"
 #include "core/client/protocol.h"
 #include "core/dns/locality.h"
 #include "core/http/await.h"
-#include "core/http/reserve.h"
 #include "core/http/uri.h"
 #include "core/record/text.h"
 
@@ -240,7 +240,7 @@ absl::StatusOr<std::shared_ptr<const Places>> Directory::Find(Kind kind, absl::s
 
 void Directory::Run(Lookup& lookup) {
   const absl::string_view name_space = NamespaceOf(lookup.key);
-  if (!http::FitsLimitOrReserve(options_.lookups_max, running_, name_space)) {
+  if (!FitsLimitOrReserve(options_.lookups_max, running_, name_space)) {
     lookup.found = absl::ResourceExhaustedError("too many names are being looked up");
   } else {
     running_.Add(name_space, 1);

@@ -55,6 +55,9 @@ class Stream {
   // Sends what the transport takes at once, and drops the rest: for a last message before closing.
   // Never suspends.
   virtual void WriteLast(absl::string_view /*data*/) {}
+  // While set, closing resets the connection if the transport can, so that the peer does not take
+  // an interrupted message for a complete one. Never suspends.
+  virtual void ResetOnClose(bool /*resets*/) {}
 
   // No more writes from here; the peer reads an orderly end after the bytes sent. Never suspends.
   virtual void CloseWrite() = 0;

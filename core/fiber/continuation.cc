@@ -37,37 +37,31 @@ void Continuation::Park(Group* group, absl::string_view name, absl::AnyInvocable
 }
 
 void Continuation::LeaveGroupList() {
-  Continuation*& first = queued_ ? group_->woken_ : group_->parked_;
-  (group_prev_ != nullptr ? group_prev_->group_next_ : first) = group_next_;
-  if (group_next_ != nullptr) {
-    group_next_->group_prev_ = group_prev_;
-  } else if (queued_) {
-    group_->last_woken_ = group_prev_;
-  }
-  group_prev_ = nullptr;
-  group_next_ = nullptr;
+  (group_prev_ != nullptr ? group_prev_->group_next_ : group_->parked_) = group_next_;
+  if (group_next_ != nullptr) group_next_->group_prev_ = group_prev_;
 }
 
 void Continuation::Resume() {
-  if (group_->resumed_ < group_->resumed_max_) return Start();
+  if (group_->MayResume(owner_)) return Start();
   LeaveLists();
   scheduler_.HeapRemove(this);
   LeaveGroupList();
   queued_ = true;
-  group_prev_ = group_->last_woken_;
-  (group_prev_ != nullptr ? group_prev_->group_next_ : group_->woken_) = this;
-  group_->last_woken_ = this;
+  group_->woken_.Push(owner_, this);
 }
 
 void Continuation::Start() {
   LeaveLists();
   scheduler_.HeapRemove(this);
-  LeaveGroupList();
+  if (!queued_) LeaveGroupList();
   (all_prev_ != nullptr ? all_prev_->all_next_ : scheduler_.first_continuation_) = all_next_;
   if (all_next_ != nullptr) all_next_->all_prev_ = all_prev_;
   --scheduler_.continuations_;
-  group_->Start(name_, std::move(body_))->resumed_ = true;
-  ++group_->resumed_;
+  Fiber* const fiber = group_->Start(name_, std::move(body_));
+  fiber->resumed_ = true;
+  fiber->owner_ = owner_;
+  fiber->resumed_for_ = owner_;
+  group_->resumed_.Add(owner_, 1);
   if (scheduler_.in_turn_ && scheduler_.runnable_.size() > kHerdPerTurn) {
     scheduler_.yielded_.push_back(scheduler_.runnable_.back());
     scheduler_.runnable_.pop_back();

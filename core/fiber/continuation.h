@@ -50,12 +50,12 @@ class Continuation final : public Waiter {
 
   Scheduler& scheduler_;
   bool woken_ = false;
+  bool queued_ = false;  // in Group::woken_, which it leaves before it starts
   std::forward_list<WaitEntry> entries_;
 
   // While parked.
   Group* group_ = nullptr;
-  bool queued_ = false;  // for its turn
-  std::string name_;
+  std::string name_, owner_;
   absl::AnyInvocable<void()> body_;
   Continuation* group_prev_ = nullptr;
   Continuation* group_next_ = nullptr;

@@ -214,6 +214,38 @@ TEST_F(ContinuationTest, AtMostSoManyAtATimeInTheOrderOfWaking) {
   EXPECT_TRUE(group.empty());
 }
 
+TEST_F(ContinuationTest, AnotherOwnerHasAReserveAndThenEveryOtherTurn) {
+  Group group(scheduler);
+  group.LimitResumed(16);
+  WaitList gate(scheduler);
+  const auto wake = [&](const char* owner, int count) {
+    for (int i = 0; i < count; ++i) {
+      auto continuation = std::make_unique<Continuation>(scheduler);
+      continuation->Wake();
+      group.Park(
+          std::move(continuation), "x", Instant::Never(),
+          [&] {
+            story += scheduler.current()->owner();
+            gate.Wait().IgnoreError();
+          },
+          owner);
+    }
+    story.clear();
+    scheduler.Run(now);
+    return story;
+  };
+  EXPECT_EQ(wake("a", 100), std::string(16, 'a'));
+  EXPECT_EQ(wake("b", 3), "b");
+  EXPECT_EQ(wake("c", 1), "c");
+  EXPECT_EQ(wake("d", 1), "") << "the reserve is used up";
+  story.clear();
+  for (int i = 0; i < 8; ++i) gate.WakeOne();
+  scheduler.Run(now);
+  EXPECT_EQ(story, "dababa");
+  group.Cancel();
+  scheduler.Run(now);
+}
+
 TEST_F(ContinuationTest, CancellingEndsThoseWhoWaitForTheirTurn) {
   for (const bool all : {false, true}) {
     OnFiber([&] {

@@ -97,6 +97,21 @@ TEST_F(FiberTest, OneOfTheBackgroundGoesOnInATurn) {
   EXPECT_EQ(story, "short long2-2 long1-3 long2-3");
 }
 
+TEST_F(FiberTest, OwnersAlternateInTheBackground) {
+  Group group(scheduler);
+  for (const char* owner : {"a", "a", "a", "a", "b"}) {
+    group.Spawn("long", [&, owner] {
+      scheduler.SetOwner(owner);
+      for (int i = 0; i < 2; ++i) {
+        ASSERT_TRUE(scheduler.YieldInBackground().ok());
+        Note(owner);
+      }
+    });
+  }
+  while (scheduler.HasRunnable()) scheduler.RunTurn(now, 100);
+  EXPECT_EQ(story, "a b a b a a a a a a");
+}
+
 TEST_F(FiberTest, SleepsInDeadlineOrder) {
   Group group(scheduler);
   for (int ms : {30, 10, 20}) {

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/check.h"
+#include "core/base/reserve.h"
 #include "core/fiber/continuation.h"
 #include "core/fiber/herd.h"
 
@@ -89,8 +90,7 @@ void Scheduler::RunTurn(Instant now, size_t max_switches) {
   Run(now, max_switches);
   has_backlog_ = !runnable_.empty();
   if (!background_.empty()) {
-    runnable_.push_front(background_.front());
-    background_.pop_front();
+    runnable_.push_front(background_.Pop());
     Run(now, 1);
   }
   WakeSome(herd_, kHerdPerTurn);
@@ -108,7 +108,8 @@ Instant Scheduler::NextDeadline() const {
 }
 
 void Scheduler::CancelAll() {
-  while (first_continuation_ != nullptr) first_continuation_->Start();
+  while (Continuation* const first = first_continuation_)
+    (first->queued_ ? first->group_->woken_.Pop() : first)->Start();
   // Cancelling makes fibers runnable but ends none, so the vector stays as it is.
   for (Fiber* fiber : all_) Cancel(fiber);
 }
@@ -119,11 +120,11 @@ absl::Status Scheduler::SleepUntil(Instant deadline) {
   return absl::IsDeadlineExceeded(status) ? absl::OkStatus() : status;
 }
 
-absl::Status Scheduler::YieldTo(std::deque<Fiber*>& queue) {
+absl::Status Scheduler::YieldTo(Lane lane) {
   KONSUL_CHECK(current_ != nullptr, "Yield() outside a fiber");
   if (current_->cancelled_) return absl::CancelledError("fiber cancelled");
   Fiber* fiber = current_;
-  Queue(fiber, in_turn_ ? queue : runnable_);
+  Queue(fiber, in_turn_ ? lane : Lane::kThisTurn);
   fiber->context_.Suspend();
   return fiber->cancelled_ ? absl::CancelledError("fiber cancelled") : absl::OkStatus();
 }
@@ -150,10 +151,14 @@ void Scheduler::Cancel(Fiber* fiber) {
   }
 }
 
-void Scheduler::Queue(Fiber* fiber, std::deque<Fiber*>& queue) {
+void Scheduler::Queue(Fiber* fiber, Lane lane) {
   KONSUL_CHECK(!fiber->runnable_, fiber->name_);
   fiber->runnable_ = true;
-  queue.push_back(fiber);
+  if (lane == Lane::kBackground) {
+    background_.Push(fiber->owner_, fiber);
+  } else {
+    (lane == Lane::kThisTurn ? runnable_ : yielded_).push_back(fiber);
+  }
   if (!running_ && wake_hook_) wake_hook_();
 }
 
@@ -318,13 +323,14 @@ void Group::Cancel() {
   for (Fiber* fiber = head_; fiber != nullptr; fiber = fiber->group_next_) {
     if (fiber != scheduler_.current_) scheduler_.Cancel(fiber);
   }
-  while (woken_ != nullptr) woken_->Start();
+  while (!woken_.empty()) woken_.Pop()->Start();
   while (parked_ != nullptr) parked_->Start();
 }
 
 void Group::Park(std::unique_ptr<Continuation> continuation, absl::string_view name,
-                 Instant deadline, absl::AnyInvocable<void()> body) {
+                 Instant deadline, absl::AnyInvocable<void()> body, absl::string_view owner) {
   Continuation* parked = continuation.release();
+  parked->owner_ = std::string(owner);
   parked->Park(this, name, std::move(body));
   if (parked->woken_ || cancelled_ || scheduler_.Fires(BuggifySite::kSpuriousWake)) {
     parked->Resume();
@@ -341,9 +347,14 @@ void Group::Ended(Fiber* fiber) {
   (fiber->group_prev_ != nullptr ? fiber->group_prev_->group_next_ : head_) = fiber->group_next_;
   if (fiber->group_next_ != nullptr) fiber->group_next_->group_prev_ = fiber->group_prev_;
   --size_;
-  if (fiber->resumed_) --resumed_;
-  if (woken_ != nullptr && resumed_ < resumed_max_) woken_->Start();
+  if (fiber->resumed_) resumed_.Remove(fiber->resumed_for_, 1);
+  if (const auto next = woken_.Pop([this](absl::string_view owner) { return MayResume(owner); }))
+    (*next)->Start();
   ended_.WakeAll();
+}
+
+bool Group::MayResume(absl::string_view owner) const {
+  return FitsLimitOrReserve(resumed_max_, resumed_, owner);
 }
 
 }  // namespace konsul::fiber

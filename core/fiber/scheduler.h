@@ -24,6 +24,8 @@
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
 #include "core/base/buggify.h"
+#include "core/base/fair_queue.h"
+#include "core/base/holdings.h"
 #include "core/base/time.h"
 #include "core/fiber/context.h"
 #include "core/fiber/slices.h"
@@ -95,6 +97,8 @@ class Fiber final : public Waiter {
   const std::string& name() const { return name_; }
   // Its last route, as "GET /v1/kv/{key}", or else its name.
   std::string Task() const;
+  // The namespace that it works for; empty for the node's own work.
+  const std::string& owner() const { return owner_; }
   bool cancelled() const { return cancelled_; }
 
  private:
@@ -108,6 +112,8 @@ class Fiber final : public Waiter {
 
   std::string name_;
   absl::string_view method_, path_;
+  std::string owner_;
+  std::string resumed_for_;  // its owner in Group::resumed_
   Group* group_;
   Context context_;
   bool cancelled_ = false;
@@ -163,10 +169,10 @@ class Scheduler {
   absl::Status SleepUntil(Instant deadline);
   // Lets other fibers go first: those that are runnable, and those that wait for what has arrived
   // meanwhile. OK or Cancelled.
-  absl::Status Yield() { return YieldTo(yielded_); }
+  absl::Status Yield() { return YieldTo(Lane::kNextTurn); }
   // The same for long work, which takes its turns in the background: however many fibers are at it,
-  // only one goes on between two looks at what has arrived. OK or Cancelled.
-  absl::Status YieldInBackground() { return YieldTo(background_); }
+  // only one goes on between two looks at what has arrived. Owners alternate. OK or Cancelled.
+  absl::Status YieldInBackground() { return YieldTo(Lane::kBackground); }
   // Yields now and then in the simulator, and never elsewhere: for calls that may suspend but
   // rarely need to.
   absl::Status MayYield() { return Fires(BuggifySite::kForcedYield) ? Yield() : absl::OkStatus(); }
@@ -178,6 +184,10 @@ class Scheduler {
     if (current_ == nullptr) return;
     current_->method_ = method;
     current_->path_ = path;
+  }
+  // Sets Fiber::owner of the running fiber.
+  void SetOwner(absl::string_view owner) {
+    if (current_ != nullptr) current_->owner_ = std::string(owner);
   }
   // True when the running fiber was cancelled; for loops that do not suspend.
   bool cancelled() const { return current_ != nullptr && current_->cancelled_; }
@@ -200,11 +210,13 @@ class Scheduler {
   friend class Group;
   friend class WaitList;
 
+  enum class Lane { kThisTurn, kNextTurn, kBackground };
+
   Fiber* Start(absl::string_view name, Group* group, absl::AnyInvocable<void()> body);
   void Cancel(Fiber* fiber);
-  absl::Status YieldTo(std::deque<Fiber*>& queue);
-  void Queue(Fiber* fiber, std::deque<Fiber*>& queue);
-  void MakeRunnable(Fiber* fiber) { Queue(fiber, runnable_); }
+  absl::Status YieldTo(Lane lane);
+  void Queue(Fiber* fiber, Lane lane);
+  void MakeRunnable(Fiber* fiber) { Queue(fiber, Lane::kThisTurn); }
   void Park(Fiber* fiber, Instant deadline);
   void Unpark(Fiber* fiber, absl::Status result);
   void WakeFirst(Ring& head);
@@ -226,7 +238,7 @@ class Scheduler {
   SliceLog slices_;
   std::deque<Fiber*> runnable_;
   std::deque<Fiber*> yielded_;          // in this turn; runnable in the next one
-  std::deque<Fiber*> background_;       // runnable one by one, a turn for each
+  FairQueue<Fiber*> background_;        // runnable one by one, a turn for each
   uint64_t budget_slice_ = UINT64_MAX;  // in which WaitList::WakeAll last woke a parked one
   size_t wake_budget_ = 0;              // how many more it may wake in that slice
   Ring herd_;  // parked continuations that WaitList::WakeAll has left for later turns
@@ -244,8 +256,8 @@ class Scheduler {
 };
 
 // Where fibers and continuations wait to be woken: the primitive from which all others are made.
-// First come, first woken, except that parked continuations come last. Owned by whoever owns the
-// condition waited for; must be empty when destroyed.
+// It wakes waiters in order of arrival, but parked continuations after all others. Owned by whoever
+// owns the condition waited for; must be empty when destroyed.
 class WaitList {
  public:
   explicit WaitList(Scheduler& scheduler) : scheduler_(scheduler) {}
@@ -294,12 +306,13 @@ class Group {
   void Spawn(absl::string_view name, absl::AnyInvocable<void()> body);
   // Spawns `body` once `continuation` is woken, also when it was before this call, or at
   // `deadline`; born cancelled when the group is cancelled first. Until then it costs its own few
-  // hundred bytes: there is no fiber and no stack.
+  // hundred bytes: there is no fiber and no stack. `owner` becomes its Fiber::owner.
   void Park(std::unique_ptr<Continuation> continuation, absl::string_view name, Instant deadline,
-            absl::AnyInvocable<void()> body);
+            absl::AnyInvocable<void()> body, absl::string_view owner = "");
   // Lets at most so many woken continuations be fibers at a time; the others wait their turn, still
   // without a stack. For groups in which thousands may be woken together. Their fibers must not
-  // wait for each other. No limit by default.
+  // wait for each other. Owners alternate, and have a reserve (core/base/reserve.h). No limit by
+  // default.
   void LimitResumed(size_t most) { resumed_max_ = most; }
   // Cancels all fibers and continuations, and those still to come.
   void Cancel();
@@ -310,7 +323,7 @@ class Group {
   // Suspends until every fiber and continuation has ended; also when the caller is cancelled.
   void Join();
 
-  bool empty() const { return head_ == nullptr && parked_ == nullptr && woken_ == nullptr; }
+  bool empty() const { return head_ == nullptr && parked_ == nullptr && woken_.empty(); }
   size_t size() const { return size_; }
   Scheduler& scheduler() const { return scheduler_; }
 
@@ -319,15 +332,15 @@ class Group {
   friend class Scheduler;
   Fiber* Start(absl::string_view name, absl::AnyInvocable<void()> body);
   void Ended(Fiber* fiber);
+  bool MayResume(absl::string_view owner) const;
 
   Scheduler& scheduler_;
   WaitList ended_;
   Fiber* head_ = nullptr;
   Continuation* parked_ = nullptr;
-  // Continuations that were woken while `resumed_max_` others ran, in order.
-  Continuation* woken_ = nullptr;
-  Continuation* last_woken_ = nullptr;
-  size_t resumed_ = 0;
+  // Continuations that were woken while `resumed_max_` others ran.
+  FairQueue<Continuation*> woken_;
+  Holdings resumed_;
   size_t resumed_max_ = static_cast<size_t>(-1);
   size_t size_ = 0;
   bool cancelled_ = false;

@@ -29,8 +29,9 @@ class SliceObserver {
 struct Slice {
   std::string task;  // Fiber::Task
   Duration time{};
-  Duration cpu_time{};  // less than `time` if the thread was descheduled or waited for a page
-  uint64_t number = 0;  // Scheduler::switches
+  Duration cpu_time{};     // less than `time` if the thread was descheduled or waited for a page
+  uint64_t number = 0;     // Scheduler::switches
+  std::string owner = {};  // Fiber::owner
 };
 
 // The longest slices of each task. Tasks are named by the program, so the table stays small.

@@ -11,7 +11,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
-#include "core/http/reserve.h"
+#include "core/base/reserve.h"
 
 namespace konsul::http {
 

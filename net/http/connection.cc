@@ -32,7 +32,10 @@ Connection::Connection(Server& server, uint64_t id, std::unique_ptr<env::Stream>
   parser_.StreamBodies(server.options_.uploads);
 }
 
-Connection::~Connection() { server_.request_bytes_ -= accounted_; }
+Connection::~Connection() {
+  server_.request_bytes_ -= accounted_;
+  if (!body_owner_.empty()) server_.body_bytes_.Remove(body_owner_, accounted_);
+}
 
 bool Connection::MayPark() {
   // Its body is dropped, its head is not.
@@ -43,9 +46,19 @@ bool Connection::MayPark() {
 
 bool Connection::Account() {
   const size_t now = parser_.memory();
+  const ServerOptions& options = server_.options_;
   server_.request_bytes_ += now - accounted_;
+  if (!body_owner_.empty()) server_.body_bytes_.Remove(body_owner_, accounted_);
   accounted_ = now;
-  return now <= kAlwaysBytes || server_.request_bytes_ <= server_.options_.request_bytes_max;
+  if (now <= kAlwaysBytes || !parser_.in_body()) {
+    body_owner_.clear();
+  } else if (body_owner_.empty() && options.namespace_of) {
+    body_owner_ = options.namespace_of(parser_.request());
+  }
+  if (!body_owner_.empty()) server_.body_bytes_.Add(body_owner_, now);
+  if (now <= kAlwaysBytes || server_.request_bytes_ <= options.request_bytes_max) return true;
+  return !body_owner_.empty() && FitsReserve(options.request_bytes_max, server_.request_bytes_,
+                                             server_.body_bytes_.HeldBy(body_owner_));
 }
 
 Connection::Outcome Connection::Run() {
@@ -87,9 +100,10 @@ Instant Connection::ReadDeadline() {
   const ServerOptions& options = server_.options_;
   phase_ = phase;
   phase_known_ = true;
-  phase_deadline_ = server_.env_.After(phase == Phase::kBody   ? options.body_timeout
-                                       : phase == Phase::kHead ? options.header_timeout
-                                                               : options.idle_timeout);
+  const bool may_idle = phase == Phase::kIdle && !IsOnProbation();
+  phase_deadline_ = server_.env_.After(phase == Phase::kBody ? options.body_timeout
+                                       : may_idle            ? options.idle_timeout
+                                                             : options.header_timeout);
   return phase_deadline_;
 }
 
@@ -142,6 +156,12 @@ void Connection::GiveUpWaiting() {
 Connection::Next Connection::Answer() {
   phase_known_ = false;
   had_request_ = true;
+  if (IsOnProbation()) {
+    if (const std::optional<Response> refusal = server_.AdmitToReserve(*this, parser_.request())) {
+      AnswerLast(*refusal);
+      return Next::kDone;
+    }
+  }
   // Should the handler suspend, earlier replies must not wait for it.
   writer_.FlushOnSuspend();
   if (!request_parked_) ++server_.stats_.requests;
@@ -254,6 +274,10 @@ bool Connection::ServeHttp2() {
       !absl::StartsWith(parser_.buffered(), "PRI * HTTP/2.0\r\n\r\n")) {
     return false;
   }
+  if (IsOnProbation()) {
+    AnswerLast(server_.RefuseBeyondLimit(*this));
+    return true;
+  }
   stream_ = std::make_unique<env::BegunStream>(std::string(parser_.buffered()), std::move(stream_));
   parser_.Abandon();
   Account();
@@ -286,6 +310,9 @@ Connection::Next Connection::Reply(Response& response) {
   if (!streams || framing.head_request) return EndReply();
   chunked_ = framing.chunked;
   body_ = response.stream;
+  // HTTP/1.0 has no other way to say that a body is incomplete.
+  until_close_ = framing.until_close && !sized;
+  if (until_close_) stream_->ResetOnClose(true);
   return SendBody();
 }
 
@@ -330,6 +357,10 @@ Connection::Next Connection::SendBody() {
   body_.reset();
   std::string().swap(piece_);
   if (chunked_) AppendLastChunk(writer_.pending());
+  if (until_close_) {
+    if (!writer_.Flush().ok()) return Next::kDone;
+    stream_->ResetOnClose(false);
+  }
   return EndReply();
 }
 

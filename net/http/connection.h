@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "absl/status/status.h"
@@ -41,6 +42,9 @@ class Connection : private BodyReader {
   // parked.
   const std::string& name_space() { return parser_.request().name_space; }
 
+  // Kept by the server. Set if the connection is beyond its address's limit.
+  std::optional<std::string> reserve_team;
+
  private:
   enum class Next { kContinue, kDone, kPark };
 
@@ -49,6 +53,7 @@ class Connection : private BodyReader {
   Next ReadMore();
   // Runs the handler and queues its reply, or parks the request.
   Next Answer();
+  bool IsOnProbation() const { return reserve_team == Server::kUnknownTeam; }
   // Whether this request may wait, and not only be answered.
   bool MayPark();
   // Calls the handler, which has to answer now when the request may not wait.
@@ -91,11 +96,13 @@ class Connection : private BodyReader {
   bool phase_known_ = false;
   bool had_request_ = false;
   bool reading_idle_ = false;
-  size_t accounted_ = 0;  // of server_.request_bytes_
+  size_t accounted_ = 0;    // of server_.request_bytes_
+  std::string body_owner_;  // holds `accounted_` of server_.body_bytes_, unless it is empty
   int answers_since_yield_ = 0;
 
   std::shared_ptr<BodyStream> body_;  // of the reply, until it ends
   bool chunked_ = false;              // body_ goes out in chunks
+  bool until_close_ = false;          // only the end of the connection ends body_
   bool closes_ = false;               // the reply is the last one
   std::string piece_;
   Upgrade* upgrade_ = nullptr;  // while it runs

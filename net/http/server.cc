@@ -16,6 +16,9 @@ namespace {
 // answer.
 constexpr size_t kRefusalsMax = 32;
 constexpr Duration kRefusalsQuiet = 60s;
+// In Consul's words.
+constexpr char kTooManyOfClient[] =
+    "Your IP is issuing too many concurrent connections, please rate limit your calls";
 
 }  // namespace
 
@@ -72,6 +75,11 @@ bool Server::HasDescriptorFor(const std::string& name_space) const {
   return name_space.empty() || FitsLimitOrReserve(limit, open_.size(), parked_.HeldBy(name_space));
 }
 
+size_t Server::ConnectionsPerClientMax() const {
+  if (options_.connections_per_client_max == 0) return SIZE_MAX;
+  return std::clamp<size_t>(options_.descriptors_max / 2, 1, options_.connections_per_client_max);
+}
+
 void Server::Admit(std::unique_ptr<env::Stream> stream) {
   const std::string client = stream->peer().host;
   if (open_.size() >= options_.descriptors_max ||
@@ -79,25 +87,47 @@ void Server::Admit(std::unique_ptr<env::Stream> stream) {
     Refuse(std::move(stream), 503, "Too many connections");
     return;
   }
-  if (options_.connections_per_client_max > 0) {
-    const size_t most = std::min(options_.connections_per_client_max,
-                                 std::max<size_t>(options_.descriptors_max / 2, 1));
-    const auto it = per_client_.find(client);
-    if (it != per_client_.end() && it->second >= most) {
-      // In Consul's words.
-      Refuse(std::move(stream), 429,
-             "Your IP is issuing too many concurrent connections, please rate limit your calls");
-      return;
-    }
+  Address& address = per_client_[client];
+  const size_t most = ConnectionsPerClientMax();
+  const bool beyond_limit = address.within_limit >= most;
+  // With the reserve and the unknown connections, an address must still get at most half of all.
+  const bool has_reserve = options_.team_of != nullptr && most <= options_.descriptors_max / 5;
+  if (beyond_limit && !(has_reserve && address.beyond_limit.HeldBy(kUnknownTeam) < most)) {
+    Refuse(std::move(stream), 429, kTooManyOfClient);
+    return;
   }
   ++stats_.accepted;
-  ++per_client_[client];
   const uint64_t id = next_connection_++;
   auto connection = std::make_unique<Connection>(*this, id, std::move(stream));
+  if (beyond_limit) {
+    connection->reserve_team = kUnknownTeam;
+    address.beyond_limit.Add(kUnknownTeam, 1);
+  } else {
+    ++address.within_limit;
+  }
   open_.emplace(id, connection.get());
   connections_.Spawn("http connection", [this, connection = std::move(connection)]() mutable {
     Run(std::move(connection));
   });
+}
+
+std::optional<Response> Server::AdmitToReserve(Connection& connection, const Request& request) {
+  const std::string team = options_.team_of(request);
+  Holdings& held = per_client_.at(connection.peer().host).beyond_limit;
+  const size_t reserve = ConnectionsPerClientMax() / 2;
+  const bool has_room =
+      held.total() - held.HeldBy(kUnknownTeam) < reserve && held.HeldBy(team) < reserve / 4;
+  if (team == kUnknownTeam || !has_room) return RefuseBeyondLimit(connection);
+  held.Remove(kUnknownTeam, 1);
+  held.Add(team, 1);
+  connection.reserve_team = team;
+  return std::nullopt;
+}
+
+Response Server::RefuseBeyondLimit(const Connection& connection) {
+  ++stats_.refused;
+  LogRefusal(connection.peer().host, kTooManyOfClient);
+  return Overload(429, kTooManyOfClient);
 }
 
 void Server::Run(std::unique_ptr<Connection> connection) {
@@ -107,7 +137,13 @@ void Server::Run(std::unique_ptr<Connection> connection) {
   }
   open_.erase(connection->id());
   const auto it = per_client_.find(connection->peer().host);
-  if (--it->second == 0) per_client_.erase(it);
+  Address& address = it->second;
+  if (connection->reserve_team) {
+    address.beyond_limit.Remove(*connection->reserve_team, 1);
+  } else {
+    --address.within_limit;
+  }
+  if (address.within_limit + address.beyond_limit.total() == 0) per_client_.erase(it);
   connection.reset();
   if (open_.empty()) all_gone_.WakeAll();
 }
@@ -115,11 +151,13 @@ void Server::Run(std::unique_ptr<Connection> connection) {
 void Server::Park(std::unique_ptr<Connection> connection) {
   Connection& parked = *connection;
   parked_.Add(parked.name_space(), 1);
-  connections_.Park(parked.TakeContinuation(), "http parked", parked.park_deadline(),
-                    [this, connection = std::move(connection)]() mutable {
-                      parked_.Remove(connection->name_space(), 1);
-                      Run(std::move(connection));
-                    });
+  connections_.Park(
+      parked.TakeContinuation(), "http parked", parked.park_deadline(),
+      [this, connection = std::move(connection)]() mutable {
+        parked_.Remove(connection->name_space(), 1);
+        Run(std::move(connection));
+      },
+      env_.scheduler.current()->owner());
 }
 
 void Server::Refuse(std::unique_ptr<env::Stream> stream, int status, absl::string_view text) {

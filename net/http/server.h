@@ -13,15 +13,16 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "absl/status/status.h"
+#include "core/base/reserve.h"
 #include "core/env/env.h"
 #include "core/fiber/scheduler.h"
 #include "core/http/message.h"
 #include "core/http/reply_memory.h"
-#include "core/http/reserve.h"
 #include "net/http/parser.h"
 
 namespace konsul::http {
@@ -36,6 +37,9 @@ struct ServerOptions {
   size_t parked_max = 1'000'000;    // beyond, requests are answered instead of parked
   // By address, and never more than half of all; beyond: 429 and close. 0: no limit.
   size_t connections_per_client_max = 0;
+  // Names the team that a request is verified to come from, or returns "". May suspend. If set, an
+  // address at its limit has a reserve of half as many connections, of which a team gets a quarter.
+  std::function<std::string(const Request&)> team_of;
   // Parked connections that have a fiber again. More that are woken wait their turn: all can be at
   // once, and the kernel has no stack for each.
   size_t resumed_max = 4096;
@@ -43,6 +47,9 @@ struct ServerOptions {
   // Beyond, a connection that asks for more than a few kilobytes gets 503 and is closed. Those that
   // wait may have half of it.
   size_t request_bytes_max = 256 << 20;
+  // The namespace that a request is expected to run in; must not suspend. If set, bodies have a
+  // reserve beyond `request_bytes_max` (core/base/reserve.h).
+  std::function<std::string(const Request&)> namespace_of;
   // Where answers are counted that clients have not taken yet; outlives the server. Null: in an
   // account of its own. Whoever makes large answers looks at it.
   ReplyMemory* replies = nullptr;
@@ -103,16 +110,28 @@ class Server {
  private:
   friend class Connection;
 
+  // The connections of one address.
+  struct Address {
+    size_t within_limit = 0;
+    Holdings beyond_limit;  // by team
+  };
+  static constexpr char kUnknownTeam[] = "";  // until the first request
+
   // One connection, on a fiber of its own.
   void Run(std::unique_ptr<Connection> connection);
   void Park(std::unique_ptr<Connection> connection);
   bool MayPark(absl::string_view name_space) const {
     return !stopping_ && FitsLimitOrReserve(options_.parked_max, parked_, name_space);
   }
-  // The last eighth of the descriptors is a reserve (core/http/reserve.h), which only the default
+  // The last eighth of the descriptors is a reserve (core/base/reserve.h), which only the default
   // namespace may use up.
   bool HasDescriptorFor(const std::string& name_space) const;
+  size_t ConnectionsPerClientMax() const;
   void Admit(std::unique_ptr<env::Stream> stream);
+  // Moves a connection from kUnknownTeam to its team's part of the reserve. May suspend. Returns
+  // the response if it is refused.
+  std::optional<Response> AdmitToReserve(Connection& connection, const Request& request);
+  Response RefuseBeyondLimit(const Connection& connection);
   void Refuse(std::unique_ptr<env::Stream> stream, int status, absl::string_view text);
   // Most of those who are refused try again at once: one line tells about all of a minute.
   void LogRefusal(const std::string& client, absl::string_view text);
@@ -125,7 +144,7 @@ class Server {
   bool grace_is_over_ = false;
   std::vector<env::Listener*> listeners_;  // of the Serve calls under way, oldest first
   std::map<uint64_t, Connection*> open_;   // by order of arrival
-  std::map<std::string, size_t> per_client_;
+  std::map<std::string, Address> per_client_;
   uint64_t next_connection_ = 0;
   Holdings parked_;  // by namespace
   size_t refusing_ = 0;
@@ -133,6 +152,7 @@ class Server {
   ReplyMemory& replies_;
   Instant log_refusals_at_ = Instant::Past();  // not before
   size_t request_bytes_ = 0;                   // the sum over open_ of what each has accounted for
+  Holdings body_bytes_;                        // of those, by the namespace of a large body
   int64_t date_second_ = -1;
   std::string date_;
   fiber::WaitList stop_signal_;

@@ -1,5 +1,7 @@
 #include "net/http/server.h"
 
+#include <list>
+
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
@@ -377,6 +379,23 @@ TEST_F(ServerTest, ConnectionLimits) {
   EXPECT_EQ(server->stats().refused, 1u);
 }
 
+TEST_F(ServerTest, OneNamespaceCannotHaveAllRequestMemory) {
+  options.request_bytes_max = 2 << 20;
+  options.namespace_of = [](const Request& request) { return request.path; };
+  Start();
+  std::list<Peer> peers;
+  const auto put = [&](absl::string_view path, size_t size, size_t sent) {
+    peers.emplace_back(*this).Send(absl::StrCat("PUT ", path,
+                                                " HTTP/1.1\r\nHost: h\r\nContent-Length: ", size,
+                                                "\r\n\r\n", std::string(sent, 'x')));
+    return peers.back().got.substr(0, 12);
+  };
+  for (int i = 0; i < 200; ++i) put("/noisy", 20'001, 20'000);
+  EXPECT_EQ(put("/noisy", 50'000, 50'000), "HTTP/1.1 503");
+  EXPECT_EQ(put("/quiet", 50'000, 50'000), "HTTP/1.1 200");
+  EXPECT_EQ(put("/quiet", 200'000, 200'000), "HTTP/1.1 503") << "more than half the reserve";
+}
+
 TEST_F(ServerTest, MemoryOfAllRequestsIsLimited) {
   options.request_bytes_max = 300 * 1024;
   Start();
@@ -438,6 +457,40 @@ TEST_F(ServerTest, ConnectionLimitPerClient) {
   Peer c(*this);
   c.Send(kGet);
   EXPECT_EQ(c.got, Reply("GET /a \n"));
+}
+
+TEST_F(ServerTest, TeamsShareAReserveBeyondTheLimitOfTheirAddress) {
+  options.connections_per_client_max = 8;
+  options.team_of = [](const Request& request) {
+    return std::string(request.Query("team").value_or(""));
+  };
+  Start();
+  std::list<Peer> peers;
+  const auto status_of = [&](absl::string_view team) {
+    peers.emplace_back(*this).Send(
+        absl::StrCat("GET /a?team=", team, " HTTP/1.1\r\nHost: h\r\n\r\n"));
+    return peers.back().got.substr(9, 3);
+  };
+  for (int i = 0; i < 9; ++i) EXPECT_EQ(status_of("noisy"), "200");
+  EXPECT_EQ(status_of("noisy"), "429");
+  EXPECT_EQ(status_of(""), "429");
+  for (const char* team : {"a", "b", "c"}) EXPECT_EQ(status_of(team), "200");
+  EXPECT_EQ(status_of("d"), "429") << "the reserve is used up";
+  peers.pop_back();
+  peers.pop_back();
+  EXPECT_EQ(status_of("d"), "200");
+}
+
+TEST_F(ServerTest, SilentConnectionsBeyondTheLimitAreFewAndEndSoon) {
+  options.connections_per_client_max = 1;
+  options.team_of = [](const Request&) { return "team"; };
+  Start();
+  Peer within(*this), beyond(*this), refused(*this);
+  EXPECT_THAT(refused.got, StartsWith("HTTP/1.1 429 "));
+  EXPECT_FALSE(beyond.ended);
+  world.RunFor(options.header_timeout + 1s);
+  EXPECT_TRUE(beyond.ended);
+  EXPECT_FALSE(within.ended);
 }
 
 TEST_F(ServerTest, OneAddressGetsAtMostHalfOfThePlaces) {

@@ -1,5 +1,6 @@
 #include "net/http2/client.h"
 
+#include <optional>
 #include <utility>
 
 #include "absl/strings/match.h"
@@ -12,16 +13,13 @@ namespace konsul::http2 {
 
 struct Client::Answer : Exchange {
   using Exchange::Exchange;
-  bool reads = false;    // the request is a GET, or as safe to repeat
-  size_t untaken = 0;    // of Client::untaken_
-  absl::Status refusal;  // why this side has ended it
+  bool reads = false;                                 // the request is a GET, or as safe to repeat
+  size_t untaken = 0;                                 // of Client::untaken_
+  absl::Status refusal;                               // why this side has ended it
+  std::optional<std::list<Answer*>::iterator> large;  // its place in Client::large_
 };
 
-Call::~Call() {
-  std::string rest;
-  Take(rest);
-  client_.session_.Reset(*exchange_, NGHTTP2_CANCEL);
-}
+Call::~Call() { client_.Discard(static_cast<Client::Answer&>(*exchange_), absl::CancelledError()); }
 
 absl::Status Call::status() const {
   const Exchange& exchange = *exchange_;
@@ -44,10 +42,7 @@ http::Response Call::head() const {
   return response;
 }
 
-void Call::Take(std::string& out) {
-  client_.untaken_ -= std::exchange(static_cast<Client::Answer&>(*exchange_).untaken, 0);
-  client_.session_.Take(*exchange_, out);
-}
+void Call::Take(std::string& out) { client_.Take(static_cast<Client::Answer&>(*exchange_), out); }
 
 absl::Status Call::Send(absl::string_view piece, Instant deadline) {
   while (exchange_->unsent() > Session::kSendAhead && !exchange_->over) {
@@ -74,20 +69,35 @@ std::shared_ptr<Exchange> Client::OnBegin() {
 
 void Client::OnHead(const std::shared_ptr<Exchange>& exchange) {
   if (!exchange->head_too_large) return;
-  static_cast<Answer&>(*exchange).refusal =
-      absl::ResourceExhaustedError("the head of the answer is too large");
-  session_.Reset(*exchange, NGHTTP2_CANCEL);
+  Discard(static_cast<Answer&>(*exchange),
+          absl::ResourceExhaustedError("the head of the answer is too large"));
 }
 
 void Client::OnBody(const std::shared_ptr<Exchange>& exchange) {
   auto& answer = static_cast<Answer&>(*exchange);
+  if (!answer.refusal.ok()) return std::string().swap(answer.received);
   untaken_ += answer.received.size() - answer.untaken;
   answer.untaken = answer.received.size();
-  if (untaken_ > kUntakenMax && answer.untaken > kUntakenSmall) {
-    answer.refusal =
-        absl::ResourceExhaustedError("unread responses exceed the memory limit of this connection");
-    session_.Reset(answer, NGHTTP2_CANCEL);
+  if (answer.untaken > kUntakenSmall && !answer.large)
+    answer.large = large_.insert(large_.end(), &answer);
+  while (untaken_ > kUntakenMax && !large_.empty()) {
+    Discard(*large_.front(), absl::ResourceExhaustedError(
+                                 "unread responses exceed the memory limit of this connection"));
   }
+}
+
+void Client::Take(Answer& answer, std::string& out) {
+  untaken_ -= std::exchange(answer.untaken, 0);
+  if (answer.large) large_.erase(*answer.large);
+  answer.large.reset();
+  session_.Take(answer, out);
+}
+
+void Client::Discard(Answer& answer, absl::Status reason) {
+  answer.refusal = std::move(reason);
+  std::string dropped;
+  Take(answer, dropped);
+  session_.Reset(answer, NGHTTP2_CANCEL);
 }
 
 absl::Status Client::Ping(Instant deadline) {

@@ -3,6 +3,7 @@
 #define KONSUL_NET_HTTP2_CLIENT_H_
 
 #include <cstddef>
+#include <list>
 #include <memory>
 #include <string>
 
@@ -38,7 +39,7 @@ class Call {
   // Fields after the body, once complete().
   const http::Headers& trailers() const { return exchange_->trailers; }
   // All has arrived, though perhaps not all was taken.
-  bool complete() const { return exchange_->received_all; }
+  bool complete() const { return exchange_->received_all && status().ok(); }
   // Bytes of the body that have arrived and were not taken yet; never more than
   // Limits::body_window.
   size_t arrived() const { return exchange_->received.size(); }
@@ -63,7 +64,8 @@ class Call {
 // Owned by whoever has the stream. Fibers of env's scheduler only.
 class Client final : private Session::Events {
  public:
-  // Of answers that nobody has taken yet, on one connection. Beyond, the ones that hold much end.
+  // Of answers that nobody has taken yet, on one connection. Beyond, those that have held more than
+  // kUntakenSmall for longest are discarded.
   static constexpr size_t kUntakenMax = 32 << 20;
   static constexpr size_t kUntakenSmall = 16 << 10;
 
@@ -110,11 +112,16 @@ class Client final : private Session::Events {
   void OnHead(const std::shared_ptr<Exchange>& exchange) override;
   void OnBody(const std::shared_ptr<Exchange>& exchange) override;
   void OnOver(const std::shared_ptr<Exchange>&) override {}
+  // Moves what has arrived of the answer to the end of `out`.
+  void Take(Answer& answer, std::string& out);
+  // Ends the request, and drops what has arrived or still arrives.
+  void Discard(Answer& answer, absl::Status reason);
 
   const env::Env env_;
   const std::string authority_;
   http::ReplyMemory unsent_;
   size_t untaken_ = 0;
+  std::list<Answer*> large_;  // with more than kUntakenSmall, oldest first; each has a Call
   Session session_;
 };
 

@@ -96,6 +96,7 @@ class Http2Test : public ::testing::Test {
       return Response::Text(200, "held");
     }
     if (request.path == "/park") {
+      if (request.parked != nullptr && request.HasQuery("then-hold")) gate.Wait().IgnoreError();
       if (open || (request.parked != nullptr && request.parked->answer_now)) {
         return Response::Text(200, "parked");
       }
@@ -433,6 +434,71 @@ TEST_F(Http2Test, OneClientCannotHaveAllOfTheServer) {
   EXPECT_EQ(handled, 12);
   EXPECT_TRUE(calls[11]->complete()) << "the others waited their turn";
   EXPECT_EQ(Get("/x"), "200 GET /x konsul - 0");
+}
+
+TEST_F(Http2Test, OneNamespaceCannotHaveAllHandlers) {
+  options.namespace_of = [](const Request& request) {
+    return std::string(request.Query("ns").value_or(""));
+  };
+  options.working_each_max = 16;
+  options.working_max = 16;
+  Start();
+  for (int i = 0; i < 40; ++i) Begin("/hold?ns=noisy");
+  EXPECT_EQ(handled, 16);
+  EXPECT_TRUE(Begin("/x?ns=quiet").complete());
+  EXPECT_FALSE(Begin("/x?ns=noisy").complete());
+  Open();
+  EXPECT_EQ(handled, 42);
+}
+
+TEST_F(Http2Test, WokenRequestsLeaveTheReserveToOtherNamespaces) {
+  options.namespace_of = [](const Request& request) {
+    return std::string(request.Query("ns").value_or(""));
+  };
+  options.working_each_max = 16;
+  Start();
+  for (int i = 0; i < 40; ++i) Begin("/park?ns=noisy&then-hold");
+  gate.WakeAll();
+  world.Run();
+  ASSERT_EQ(handled, 80);
+  EXPECT_TRUE(Begin("/x?ns=quiet").complete());
+  EXPECT_FALSE(Begin("/x?ns=noisy").complete());
+}
+
+TEST_F(Http2Test, OneNamespaceCannotHaveAllRequestMemory) {
+  options.namespace_of = [](const Request& request) {
+    return std::string(request.Query("ns").value_or(""));
+  };
+  options.request_bytes_max = 2 << 20;
+  Start();
+  const auto put = [](absl::string_view target, size_t size) {
+    return Request::Make("PUT", target, std::string(size, 'x'));
+  };
+  for (int i = 0; i < 200; ++i) Begin(put("/hold?ns=noisy", 20'000));
+  EXPECT_EQ(Do(put("/x?ns=noisy", 50'000))->status, 503);
+  EXPECT_EQ(Do(put("/x?ns=quiet", 50'000))->status, 200);
+  EXPECT_EQ(Do(put("/x?ns=quiet", 200'000))->status, 503) << "more than half the reserve";
+}
+
+TEST_F(Http2Test, UnreadResponsesDoNotFailOneThatIsRead) {
+  Start();
+  endless = true;
+  for (int i = 0; i < 300; ++i) Begin("/stream");
+  EXPECT_EQ(Get("/large").substr(0, 8), "200 llll");
+  EXPECT_TRUE(absl::IsResourceExhausted(calls.front()->status()));
+  EXPECT_EQ(calls.front()->arrived(), 0u);
+}
+
+TEST_F(Http2Test, ADiscardedResponseIsNotComplete) {
+  Start();
+  pieces = {std::string(100'000, 'p')};
+  open = true;
+  const Call& unread = Begin("/stream");
+  ASSERT_TRUE(unread.complete());
+  endless = true;
+  for (int i = 0; i < 130; ++i) Begin("/stream");
+  EXPECT_FALSE(unread.complete());
+  EXPECT_TRUE(absl::IsResourceExhausted(unread.status()));
 }
 
 TEST_F(Http2Test, WhatNobodyTakesHasABound) {

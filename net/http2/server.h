@@ -10,11 +10,11 @@
 #include <string>
 
 #include "absl/status/status.h"
+#include "core/base/reserve.h"
 #include "core/env/env.h"
 #include "core/fiber/scheduler.h"
 #include "core/http/message.h"
 #include "core/http/reply_memory.h"
-#include "core/http/reserve.h"
 #include "core/http/shares.h"
 #include "net/http2/limits.h"
 
@@ -45,6 +45,10 @@ struct ServerOptions {
   // requests get half of `request_bytes_max`, and the reserve of http::Shares.
   bool for_clients = false;
   http::Identify identify = http::ByAddress;
+  // The namespace that a request is expected to run in; must not suspend. If set, namespaces take
+  // turns at `working_each_max` and `working_max`, and have a reserve of these and of
+  // `request_bytes_max` (core/base/reserve.h).
+  std::function<std::string(const http::Request&)> namespace_of;
 };
 
 // Owned by the node. All calls on fibers of env's scheduler.
@@ -72,7 +76,7 @@ class Server {
  private:
   friend class ServerConnection;
   bool MayPark(const http::Request& request) const {
-    return !stopping_ && http::FitsLimitOrReserve(options_.parked_max, parked_, request.name_space);
+    return !stopping_ && FitsLimitOrReserve(options_.parked_max, parked_, request.name_space);
   }
 
   const env::Env env_;
@@ -83,6 +87,7 @@ class Server {
   bool stopping_ = false;
   Holdings parked_;  // by namespace
   size_t request_bytes_ = 0;
+  Holdings held_;  // of those, the heads and bodies by namespace
   http::Shares parked_bytes_{"bytes of HTTP/2 blocking queries", options_.request_bytes_max / 2};
   std::map<uint64_t, ServerConnection*> connections_;  // by order of arrival
   uint64_t next_connection_ = 0;

@@ -44,6 +44,8 @@ void ServerConnection::Account() {
 
 void ServerConnection::Hold(Work& work, size_t bytes) {
   if (work.over && work.fiber == nullptr) bytes = 0;
+  if (bytes > work.held) server_.held_.Add(work.owner, bytes - work.held);
+  if (bytes < work.held) server_.held_.Remove(work.owner, work.held - bytes);
   request_bytes_ += bytes - std::exchange(work.held, bytes);
 }
 
@@ -53,6 +55,7 @@ void ServerConnection::OnHead(const std::shared_ptr<Exchange>& exchange) {
   const auto work = std::static_pointer_cast<Work>(exchange);
   if (work->head_too_large) return Refuse(work, 431, "Request Header Fields Too Large");
   const absl::Status status = ReadFields(work->head, work->request);
+  if (server_.options_.namespace_of) work->owner = server_.options_.namespace_of(work->request);
   const bool for_client = server_.options_.for_clients;
   Hold(*work, work->head.text_size() + (for_client ? kRequestBytes : 0));
   work->head = Fields();
@@ -134,24 +137,28 @@ bool ServerConnection::Admit(const std::shared_ptr<Work>& work) {
   Account();
   // Small ones always pass, though not any number of them from one API client.
   const size_t bytes = server_.options_.for_clients ? request_bytes_ : work->held;
-  if (bytes <= http::ReplyMemory::kSmall ||
-      server_.request_bytes_ <= server_.options_.request_bytes_max) {
-    return true;
-  }
+  const size_t most = server_.options_.request_bytes_max;
+  if (bytes <= http::ReplyMemory::kSmall || server_.request_bytes_ <= most) return true;
+  if (FitsReserve(most, server_.request_bytes_, server_.held_.HeldBy(work->owner))) return true;
   Refuse(work, 503, "Too many large requests at a time");
   return false;
 }
 
 void ServerConnection::Begin(const std::shared_ptr<Work>& work) {
   work->begun_work = true;
-  turns_.push_back(work);
+  turns_.Push(work->owner, work);
   WorkOn();
 }
 
 void ServerConnection::WorkOn() {
-  while (!turns_.empty() && scheduled_ - waiting_ < server_.options_.working_each_max) {
-    const std::shared_ptr<Work> work = std::move(turns_.front());
-    turns_.pop_front();
+  const auto has_room = [this](absl::string_view owner) {
+    const size_t most = server_.options_.working_each_max;
+    // Any number of requests can be woken, so those must not use up the reserve.
+    return working_.total() < most ||
+           FitsReserve(most, working_.total() - woken_, working_.HeldBy(owner));
+  };
+  while (const auto next = turns_.Pop(has_room)) {
+    const std::shared_ptr<Work>& work = *next;
     if (work->over) continue;
     auto at_once = std::make_unique<fiber::Continuation>(server_.env_.scheduler);
     at_once->Wake();
@@ -163,18 +170,22 @@ void ServerConnection::Schedule(const std::shared_ptr<Work>& work,
                                 std::unique_ptr<fiber::Continuation> reason, Instant deadline) {
   const size_t waits = reason->woken() ? 0 : 1;
   ++scheduled_;
-  waiting_ += waits;
+  working_.Add(work->owner, 1 - waits);
   server_.parked_.Add(work->request.name_space, waits);
   auto resume = [this, work, waits, name_space = work->request.name_space] {
-    KONSUL_CHECK(scheduled_ > 0 && waits <= waiting_ && waiting_ <= server_.parked_count());
-    waiting_ -= waits;
+    KONSUL_CHECK(scheduled_ > 0 && waits <= server_.parked_count());
+    working_.Add(work->owner, waits);
+    woken_ += waits;
     server_.parked_.Remove(name_space, waits);
     if (!work->over) DoWork(work);
+    working_.Remove(work->owner, 1);
+    woken_ -= waits;
     --scheduled_;
     WorkOn();
     work_ended_.WakeAll();
   };
-  server_.requests_.Park(std::move(reason), "http2 request", deadline, std::move(resume));
+  server_.requests_.Park(std::move(reason), "http2 request", deadline, std::move(resume),
+                         work->owner);
 }
 
 void ServerConnection::DoWork(const std::shared_ptr<Work>& work) {

@@ -3,12 +3,13 @@
 #define KONSUL_NET_HTTP2_SERVER_CONNECTION_H_
 
 #include <cstddef>
-#include <deque>
 #include <memory>
 #include <string>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "core/base/fair_queue.h"
+#include "core/base/holdings.h"
 #include "core/env/env.h"
 #include "core/fiber/continuation.h"
 #include "core/http/message.h"
@@ -38,6 +39,7 @@ class ServerConnection final : private Session::Events {
 
     ServerConnection& connection;
     http::Request request;
+    std::string owner;        // ServerOptions::namespace_of
     size_t held = 0;          // of request_bytes_
     bool begun_work = false;  // the handler has the request, or an error was answered
     bool replied = false;
@@ -80,12 +82,13 @@ class ServerConnection final : private Session::Events {
   Server& server_;
   const env::Endpoint peer_;
   const std::string agent_;
-  size_t request_bytes_ = 0;                 // heads and bodies
-  size_t accounted_ = 0;                     // of server_.request_bytes_
-  size_t uploads_ = 0;                       // that are open
-  size_t scheduled_ = 0;                     // calls of DoWork that are to come or under way
-  size_t waiting_ = 0;                       // of these, those that have no reason yet
-  std::deque<std::shared_ptr<Work>> turns_;  // that wait until others of this connection are done
+  size_t request_bytes_ = 0;                // heads and bodies
+  size_t accounted_ = 0;                    // of server_.request_bytes_
+  size_t uploads_ = 0;                      // that are open
+  size_t scheduled_ = 0;                    // calls of DoWork that are to come or under way
+  Holdings working_;                        // of these, those that have a reason, by owner
+  size_t woken_ = 0;                        // of `working_`, those that had waited
+  FairQueue<std::shared_ptr<Work>> turns_;  // that wait until others of this connection are done
   fiber::WaitList work_ended_;
   Session session_;
 };

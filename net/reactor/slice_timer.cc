@@ -44,7 +44,7 @@ bool SliceTimer::EndSlice(const fiber::Fiber& fiber) {
     sampled_at_ = now;
   }
   if (time >= kRecordedMin)
-    scheduler_.slices().Add({fiber.Task(), time, cpu_time, scheduler_.switches()});
+    scheduler_.slices().Add({fiber.Task(), time, cpu_time, scheduler_.switches(), fiber.owner()});
   return now - turn_began_ < kTurnMax;
 }
 

@@ -194,6 +194,11 @@ void TcpStream::WakeWhenReadable(fiber::Continuation& continuation) {
   socket_.WakeWhenReadable(continuation);
 }
 
+void TcpStream::ResetOnClose(bool resets) {
+  const linger option{.l_onoff = resets ? 1 : 0, .l_linger = 0};
+  if (!socket_.closed()) setsockopt(socket_.fd(), SOL_SOCKET, SO_LINGER, &option, sizeof(option));
+}
+
 void TcpStream::CloseWrite() {
   close_write_due_ = sending_;
   if (!socket_.closed() && !sending_) shutdown(socket_.fd(), SHUT_WR);

@@ -39,6 +39,7 @@ class TcpStream final : public env::ThreadedStream {
   void Compute(absl::FunctionRef<void()> work) override;
   void WakeWhenReadable(fiber::Continuation& continuation) override;
   void WriteLast(absl::string_view data) override;
+  void ResetOnClose(bool resets) override;
   void CloseWrite() override;
   void Close() override;
   const env::Endpoint& local() const override { return local_; }

@@ -143,6 +143,7 @@ class Node::Secured final : public env::SecureStream {
   void WakeWhenReadable(fiber::Continuation& continuation) override {
     stream_.WakeWhenReadable(continuation);
   }
+  void ResetOnClose(bool resets) override { stream_.ResetOnClose(resets); }
   void CloseWrite() override { stream_.CloseWrite(); }
   void Close() override { stream_.Close(); }
   const env::Endpoint& local() const override { return stream_.local(); }

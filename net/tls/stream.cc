@@ -210,7 +210,7 @@ absl::Status Stream::Flush(Instant deadline) {
 }
 
 void Stream::Notify() {
-  if (!std::exchange(may_notify_, false) || writing_.held()) return;
+  if (!std::exchange(may_notify_, false) || writing_.held() || resets_) return;
   const std::lock_guard lock(mutex_);
   if (BIO_ctrl_pending(out_) > 0) return;
   SSL_shutdown(session_.get());

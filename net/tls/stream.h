@@ -53,6 +53,10 @@ class Stream final : public env::Stream {
   void WriteLast(absl::string_view data) override;
   // May wake it for a part of a record, for which Read still suspends.
   void WakeWhenReadable(fiber::Continuation& continuation) override;
+  void ResetOnClose(bool resets) override {
+    resets_ = resets;
+    below_->ResetOnClose(resets);
+  }
   void CloseWrite() override {
     Notify();
     below_->CloseWrite();
@@ -98,7 +102,8 @@ class Stream final : public env::Stream {
   BIO* const in_;  // records from the peer; the session's
   BIO* const out_;
   bool may_notify_ = false;  // the handshake is done, and no record was cut short
-  fiber::Mutex writing_;     // held while `below_` is written to: readers answer the protocol, too
+  bool resets_ = false;
+  fiber::Mutex writing_;  // held while `below_` is written to: readers answer the protocol, too
 };
 
 }  // namespace konsul::tls

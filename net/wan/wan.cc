@@ -7,6 +7,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "core/api/reply.h"
+#include "core/base/reserve.h"
 #include "core/base/status.h"
 #include "core/server/node_uuid.h"
 
@@ -54,7 +55,7 @@ struct Wan::Link {
 
   forward::ServerLink link;
   forward::Forwarder forwarder;
-  size_t writes = 0;
+  Holdings writes;  // by namespace
   fiber::Group runner;
 };
 
@@ -342,7 +343,8 @@ http::Response Wan::Observed(uint64_t call, http::Response response) {
   return response;
 }
 
-http::Response Wan::Forward(const std::string& datacenter, const http::Request& request) {
+http::Response Wan::Forward(const std::string& datacenter, const http::Request& request,
+                            const std::string& name_space) {
   const auto found = links_.find(datacenter);
   if (request.parked != nullptr && found != links_.end()) {
     const auto call = parked_calls_.extract(request.parked.get());
@@ -351,13 +353,13 @@ http::Response Wan::Forward(const std::string& datacenter, const http::Request& 
   const absl::StatusOr<Link*> link = LinkTo(datacenter);
   if (!link.ok()) return api::ErrorReply(link.status());
   const size_t writes = request.body.empty() && request.upload == nullptr ? 0 : 1;
-  if ((*link)->writes + writes > kWritesMax)
+  if (writes > 0 && !FitsLimitOrReserve(kWritesMax, (*link)->writes, name_space))
     return api::ErrorReply(absl::ResourceExhaustedError(
         absl::StrCat("Too many requests wait for datacenter ", datacenter)));
-  (*link)->writes += writes;
+  (*link)->writes.Add(name_space, writes);
   const uint64_t call = BeginCall(**link, server::PeerCall::Kind::kWanForward);
   http::Response response = (*link)->forwarder.Handle(request);
-  (*link)->writes -= writes;
+  (*link)->writes.Remove(name_space, writes);
   return Observed(call, std::move(response));
 }
 

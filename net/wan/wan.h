@@ -61,8 +61,10 @@ class Wan final : public api::Datacenters {
   // Closes the links to servers whose CA is no longer trusted.
   void CloseDistrusted();
 
-  // Answers a client by asking that datacenter, as forward::Forwarder::Handle does.
-  http::Response Forward(const std::string& datacenter, const http::Request& request);
+  // Answers a client by asking that datacenter, as forward::Forwarder::Handle does. A request with
+  // a body counts against `name_space`.
+  http::Response Forward(const std::string& datacenter, const http::Request& request,
+                         const std::string& name_space);
 
   gossip::Pool* pool() override { return pool_.get(); }
   std::vector<std::string> Others() const override;

@@ -62,9 +62,9 @@ void ServerMeter::AfterStep() {
   if (node_ == nullptr) return;
   EndTurn();
   const api::HttpLoad load = node_->http_load();
-  oracle_.OnMemory(
-      server_, "requests",
-      {load.request_bytes, options_.request_bytes_max + load.connections * kRequestBytes});
+  const size_t with_reserve = options_.request_bytes_max + options_.request_bytes_max / 8;
+  oracle_.OnMemory(server_, "requests",
+                   {load.request_bytes, with_reserve + load.connections * kRequestBytes});
   oracle_.OnMemory(server_, "answers",
                    {node_->replies.used(),
                     options_.reply_bytes_max + (load.connections + load.agents) * kAnswerBytes});

@@ -24,8 +24,8 @@ def field(number: int, value: bytes) -> bytes:
     return bytes([number << 3 | 2, len(value)]) + value
 
 
-def request(message: bytes) -> bytes:
-    return frame(DATA, 0, 1, struct.pack(">BI", 0, len(message)) + message)
+def request(message: bytes, stream: int = 1) -> bytes:
+    return frame(DATA, 0, stream, struct.pack(">BI", 0, len(message)) + message)
 
 
 def ack(response: bytes) -> bytes:

@@ -4,6 +4,7 @@ import json
 import pathlib
 import re
 import signal
+import time
 import unittest
 
 from harness import Cluster, ClusterTest, wait_until
@@ -62,9 +63,28 @@ class Stalls(ClusterTest):
 
         def stalls():
             server.api.request("PUT", "/v1/txn", json.dumps([[0]] * 100_000))
-            return re.search(r'the event loop stalled.*task="?PUT /v1/txn', server.log())
+            return re.search(r'the event loop stalled.*task="?PUT /v1/txn.*namespace=default', server.log())
         wait_until("a stall", stalls)
         self.assertGreater(server.api.metrics()['konsul_stalls_total{task="PUT /v1/txn"}'], 0)
+
+    def test_a_large_write_is_logged_with_its_namespace(self):
+        server = self.single()
+
+        def put(path, body=None):
+            reply = server.api.request("PUT", f"/v1/{path}?ns=team", body and json.dumps(body))
+            self.assertEqual(reply.status, 200, reply.body)
+            return reply.json()
+        wait_until("the namespace", lambda: server.api.request(
+            "PUT", "/v1/namespace", '{"Name": "team"}').status == 200)
+        for batches in (512, 1024, 2048, 4096):  # until it takes over a second on this machine
+            session = put("session/create")["ID"]
+            for batch in range(batches):
+                put("txn", [{"KV": {"Verb": "lock", "Key": f"{batches}/{batch}/{n}", "Session": session}}
+                            for n in range(128)])
+            put(f"session/destroy/{session}")
+            if "a large write" in server.log():
+                break
+        self.assertRegex(server.log(), "a large write has delayed all other requests: namespace=team ")
 
     def test_an_election_names_its_reason(self):
         cluster = self.cluster(3)
@@ -74,8 +94,11 @@ class Stalls(ClusterTest):
         paused.signal(signal.SIGSTOP)
         wait_until("a silent leader", lambda: any(
             re.search('elected leader.*reason="lost messages, unless', each.log()) for each in others))
+        time.sleep(6)  # the others close their connections, and a report of no leader becomes due
+        before = len(paused.log())
         paused.signal(signal.SIGCONT)
         wait_until("the stall", lambda: 'reason="stall: ' in paused.log())
+        self.assertNotRegex(paused.log()[before:], "closed its connection|elections fail")
         killed = cluster.wait_for_leader()
         killed.kill()
         wait_until("the closed connection", lambda: any(

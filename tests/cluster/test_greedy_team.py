@@ -1,9 +1,13 @@
-"""One namespace uses up a server's response memory or descriptors; the others are still served."""
+"""One namespace uses up a limit of a server or client agent; the others are still served."""
 
+import base64
+import contextlib
 import resource
+import select
 import socket
 import unittest
 
+from acl_support import ROOT, AclTest, Client
 from harness import DEADLINE, HTTP_PORT, Api, ClusterTest, wait_until
 
 VALUE = b"x" * (400 << 10)
@@ -53,6 +57,97 @@ class GreedyTeam(ClusterTest):
         wait_until("a refusal", lambda: self.read(f"{waiting}1ms&ns=greedy").status == 429)
         for name in ("other", "default"):
             self.assertEqual(self.read(f"{waiting}50ms&ns={name}").status, 200, name)
+
+
+class Teams(AclTest):
+    """The tokens `greedy` and `other` belong to namespaces of those names. No request names one."""
+
+    def start(self, size=1, **settings):
+        self.secured(size=size, **settings)
+        self.greedy, self.other = self.team("greedy"), self.team("other")
+
+    def team(self, name):
+        wait_until("the namespace", lambda: self.root.put("/v1/namespace", {"Name": name}))
+        return self.root.put(f"/v1/acl/token?ns={name}",
+                             {"Policies": [{"Name": "namespace-management"}]})["SecretID"]
+
+    def send(self, node, token, request, body=b""):
+        """Sends a request on a new connection, and reads nothing."""
+        connection = socket.socket()
+        self.addCleanup(connection.close)
+        connection.settimeout(DEADLINE)
+        connection.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
+        connection.connect((node.host, HTTP_PORT))
+        with contextlib.suppress(ConnectionError):
+            connection.sendall(f"{request} HTTP/1.1\r\nHost: localhost\r\nX-Consul-Token: {token}\r\n"
+                               f"Content-Length: {len(body)}\r\n\r\n".encode() + body)
+        return connection
+
+    def status(self, node, token, request, body=b""):
+        with self.send(node, token, request, body) as connection:
+            return int(connection.recv(12)[9:])
+
+    def test_connections_of_a_shared_address(self):
+        self.start()
+        agent = self.secured_agent({"tokens": {"agent": ROOT}}, limits={"http_max_conns_per_client": 16})
+        for _ in range(20):
+            self.send(agent, self.greedy, "GET /v1/kv/a?index=1000000")
+        wait_until("a refusal", lambda: self.status(agent, self.greedy, "GET /v1/kv/a") == 429)
+        self.assertEqual(self.status(agent, self.other, "GET /v1/kv/a"), 404)
+        self.assertEqual(self.status(agent, "unknown", "GET /v1/kv/a"), 429)
+
+    def test_slow_readers_behind_a_client_agent(self):
+        self.start()
+        agent = self.secured_agent({"tokens": {"agent": ROOT}}, limits={"http_max_conns_per_client": 0})
+        value = base64.b64encode(b"x" * 2000).decode()
+        for token, batches in ((self.greedy, 40), (self.other, 1)):
+            for batch in range(batches):
+                Client(agent, token).put("/v1/txn", [
+                    {"KV": {"Verb": "set", "Key": f"{batch}/{n}", "Value": value}} for n in range(128)])
+        readers = [self.send(agent, self.greedy, "GET /v1/kv/?recurse") for _ in range(900)]
+        for _ in range(20):
+            self.assertEqual(len(Client(agent, self.other).get("/v1/kv/?recurse")), 128)
+        begun, _, _ = select.select(readers, [], [], 0)
+        self.assertLess(len(begun), 900 - 256, "the other team has waited behind the slow readers")
+
+    def test_an_interrupted_list_resets_an_http_1_0_connection(self):
+        self.start()
+        agent = self.secured_agent({"tokens": {"agent": ROOT}})
+        for number in range(50):
+            Client(agent, self.greedy).put(f"/v1/kv/{number}", VALUE)
+
+        def begin():
+            connection = socket.create_connection((agent.host, HTTP_PORT), DEADLINE)
+            self.addCleanup(connection.close)
+            connection.sendall(f"GET /v1/kv/?recurse&token={self.greedy} HTTP/1.0\r\n\r\n".encode())
+            self.assertEqual(connection.recv(12)[9:], b"200")
+            return connection.makefile("rb")
+        self.assertTrue(begin().read().rstrip().endswith(b"]"))
+        interrupted = begin()
+        self.root.node.kill()
+        self.assertRaises(ConnectionResetError, interrupted.read)
+
+    def test_services_of_an_agent(self):
+        self.start()
+        greedy, other = Client(self.root.node, self.greedy), Client(self.root.node, self.other)
+        check = {"TTL": "1h", "Notes": "x" * 3000}
+
+        def register(client, name):
+            service = {"Name": name, "Checks": [check] * 100}
+            return client.request("PUT", "/v1/agent/service/register", service)
+        refusal = next(reply for n in range(100) if (reply := register(greedy, f"s{n}")).status != 200)
+        self.assertIn(b"deregister some", refusal.body)
+        self.assertEqual(register(other, "web").status, 200)
+        self.assertEqual(register(greedy, "s0").status, 200, "it can still renew what it has")
+
+    def test_large_writes_through_a_follower(self):
+        self.start(size=3)
+        leader = self.servers.wait_for_leader()
+        follower = next(server for server in self.servers if server is not leader)
+        writes = [self.send(follower, self.greedy, "PUT /v1/kv/a", VALUE[1:] + b"y") for _ in range(150)]
+        for _ in range(5):
+            self.assertEqual(self.status(follower, self.other, "PUT /v1/kv/a", VALUE), 200)
+        self.assertEqual({each.recv(12) for each in writes}, {b"HTTP/1.1 200"})
 
 
 if __name__ == "__main__":

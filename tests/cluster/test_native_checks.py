@@ -152,6 +152,22 @@ class External(ChecksTest):
         wait_until("more probes", lambda: databases["db0"].probes > probes + 2)
         self.assertEqual(self.instances(api), before)
 
+    def test_a_namespace_with_too_many_checks_for_one_list_stops_no_other(self):
+        server = self.single("-external-checks=127.0.0.0/8")
+        api = server.api
+        for name in ("greedy", "other"):
+            wait_until("the namespace", lambda name=name: api.request(
+                "PUT", "/v1/namespace", json.dumps({"Name": name})).status == 200)
+        for node in range(90):
+            checks = [{"CheckID": f"c{n}", "ServiceID": "s", "Output": "x" * 4000} for n in range(100)]
+            self.assertEqual(api.request("PUT", "/v1/catalog/register?ns=greedy", json.dumps({
+                "Node": f"g{node}", "Address": "192.0.2.1", "NodeMeta": {"external-node": "true"},
+                "Service": {"Service": "s"}, "Checks": checks})).status, 200)
+        self.assertEqual(api.request("GET", "/v1/health/state/any?ns=*").status, 413)
+        for name in ("other", "default"):
+            self.external(api, name, {"Redis": stubs.Redis(self, server.host).address}, f"?ns={name}")
+            self.expect(api, name, "passing", query=f"?ns={name}")
+
     def test_targets_are_restricted_and_scripts_never_run(self):
         subnet = fresh_subnet()
         server = self.single("-enable-script-checks", f"-external-checks={subnet}.1")

@@ -262,6 +262,24 @@ class Xds(AclTest):
             "GET", "/v1/agent/metrics?format=prometheus").body)
         self.synced()
 
+    def test_one_namespace_cannot_have_all_streams(self) -> None:
+        self.start()
+        wait_until("the namespace", lambda: self.root.put("/v1/namespace", {"Name": "team"}))
+        self.local.put("/v1/agent/service/register?ns=team",
+                       {"Name": "web", "Port": 81, "Connect": {"SidecarService": {}}})
+        team = self.root.put("/v1/acl/token?ns=team", {"ServiceIdentities": [{"ServiceName": "web"}]})
+        first = raw_ads.field(1, raw_ads.field(1, PROXY.encode())) + raw_ads.field(2, raw_ads.URLS[0])
+        for _ in range(128):
+            greedy = raw_ads.RawAds((self.node.host, PORT), PROXY, self.token["SecretID"], window=0)
+            self.addCleanup(greedy.socket.close)
+            greedy.socket.sendall(b"".join(
+                greedy.open(stream) + raw_ads.request(first, stream) for stream in range(3, 256, 2)))
+        wait_until("all streams", lambda: b'konsul_xds_streams{status="pending"} 16384' in self.root.request(
+            "GET", "/v1/agent/metrics?format=prometheus").body)
+        self.assertIn("at most 16384 xDS streams", self.connect().subscribe("CDS").end()[1])
+        other = self.connect(token=team["SecretID"], metadata={"namespace": "team"})
+        self.wait_for(other.subscribe("CDS"), "CDS", "local_app")
+
     def test_a_stalled_proxy_delays_nobody_and_gets_the_latest_state(self) -> None:
         self.start()
         stalled = raw_ads.RawAds((self.node.host, PORT), PROXY, self.token["SecretID"], window=0)

@@ -24,6 +24,7 @@
 #include "core/api/node.h"
 #include "core/base/check.h"
 #include "core/base/contain.h"
+#include "core/base/reserve.h"
 #include "core/base/status.h"
 #include "core/base/time.h"
 #include "core/fiber/continuation.h"
@@ -49,6 +50,11 @@ constexpr size_t kUserAgentMax = 64;
 constexpr Duration kWarningInterval = 1s;
 constexpr int kWarningBurst = 20;
 
+absl::Status TooManyStreams() {
+  return absl::ResourceExhaustedError(
+      absl::StrCat("this agent serves at most ", Proxies::kStreamsMax, " xDS streams"));
+}
+
 }  // namespace
 
 absl::string_view Stream::State() const {
@@ -66,6 +72,7 @@ Proxies::Proxies(api::Node& node, const http::Handler& ask, const std::string& d
       manager_(node.env, ask,
                {.datacenter = node.options.datacenter,
                 .domain = domain,
+                .proxies_max = kStreamsMax + kStreamsMax / 8,  // with the reserve
                 .ipv6 = node.Get<api::Mesh>().options.ipv6}),
       reporter_(node.Get<Reporter>()),
       fibers_(node.env.scheduler) {
@@ -75,12 +82,13 @@ Proxies::Proxies(api::Node& node, const http::Handler& ask, const std::string& d
 void Proxies::Serve(std::shared_ptr<Transport> transport, Protocol protocol, std::string token,
                     std::string address) {
   if (closed_) return transport->Finish(absl::UnavailableError("the agent is shutting down"));
-  if (streams_.size() >= kStreamsMax && !guests_.empty()) {
+  // The namespace of a new stream is not known yet, so the guests count as one.
+  const bool has_room = FitsLimitOrReserve(kStreamsMax, streams_.size(), guests_.size());
+  if (!has_room && !guests_.empty()) {
     Evict(guests_.begin()->first);
-  } else if (streams_.size() >= kStreamsMax) {
+  } else if (!has_room) {
     ++refused_;
-    return transport->Finish(absl::ResourceExhaustedError(
-        absl::StrCat("this agent serves at most ", kStreamsMax, " xDS streams")));
+    return transport->Finish(TooManyStreams());
   }
   const uint64_t number = ++started_;
   Stream stream{.number = number,
@@ -110,17 +118,20 @@ void Proxies::Park(Stream& stream, Instant deadline) {
   continuation->WaitIn(*stream.on_eviction);
   if (stream.subscription != nullptr) continuation->WaitIn(stream.subscription->changed());
   if (deadline == Instant::Past() || stream.evicted) continuation->Wake();
-  fibers_.Park(std::move(continuation), "xds-stream", deadline, [this, &stream] {
-    const absl::StatusOr<Instant> next =
-        Contain(node_.env.logger, "xDS stream", [&] { return Step(stream); });
-    if (node_.env.scheduler.cancelled()) {
-      End(stream, absl::UnavailableError("the agent is shutting down"));
-    } else if (!next.ok()) {
-      End(stream, next.status());
-    } else {
-      Park(stream, *next);
-    }
-  });
+  fibers_.Park(
+      std::move(continuation), "xds-stream", deadline,
+      [this, &stream] {
+        const absl::StatusOr<Instant> next =
+            Contain(node_.env.logger, "xDS stream", [&] { return Step(stream); });
+        if (node_.env.scheduler.cancelled()) {
+          End(stream, absl::UnavailableError("the agent is shutting down"));
+        } else if (!next.ok()) {
+          End(stream, next.status());
+        } else {
+          Park(stream, *next);
+        }
+      },
+      stream.owner);
 }
 
 absl::StatusOr<Instant> Proxies::Step(Stream& stream) {
@@ -171,14 +182,23 @@ absl::Status Proxies::Follow(Stream& stream) {
     return absl::FailedPreconditionError(
         "node.id of a gRPC client must not name a proxy or gateway");
   }
+  const mesh::Name name = mesh::Name::OfService(service);
+  if (!name.name.empty()) stream.name_space = name.space;
   // A proxy gets no snapshot without service:write, and a proxyless client no certificate.
-  stream.authorized = stream.authorized || !stream.proxyless || !snapshot->leaves.empty();
-  if (stream.authorized) Charge(stream.number, std::nullopt);
+  const bool may_write = !stream.proxyless || !snapshot->leaves.empty();
+  if (may_write && !stream.authorized) KONSUL_RETURN_IF_ERROR(Authorize(stream));
   KONSUL_RETURN_IF_ERROR(stream.config.Update(snapshot, endpoints_, node_.env.scheduler));
   stream.kind = stream.proxyless ? "proxyless" : kind;
-  const mesh::Name name = mesh::Name::OfService(service);
   stream.service = name.name;
-  if (!name.name.empty()) stream.name_space = name.space;
+  return absl::OkStatus();
+}
+
+absl::Status Proxies::Authorize(Stream& stream) {
+  if (!FitsLimitOrReserve(kStreamsMax, authorized_, stream.name_space)) return TooManyStreams();
+  stream.authorized = true;
+  stream.owner = stream.name_space;
+  authorized_.Add(stream.owner, 1);
+  Charge(stream.number, std::nullopt);
   return absl::OkStatus();
 }
 
@@ -296,6 +316,7 @@ void Proxies::End(Stream& stream, const absl::Status& status) {
     }
   }
   stream.transport->Finish(by_client ? absl::OkStatus() : status);
+  if (stream.authorized) authorized_.Remove(stream.owner, 1);
   Charge(stream.number, std::nullopt);
   reporter_.Remove(stream.number, stream.name_space, stream.proxy_id);
   streams_.erase(uint64_t{stream.number});

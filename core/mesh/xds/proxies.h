@@ -53,6 +53,7 @@ struct Stream {
   // From the snapshots. `service` is empty for a proxyless client that is not registered.
   std::string service = {}, kind = {};
   bool authorized = false;  // its token has service:write on `service`
+  std::string owner = {};   // `name_space` when it became authorized
   ProxyConfig config = {};
   std::optional<std::vector<Rejection>> rejections = {};  // nothing until the client has answered
 };
@@ -90,6 +91,8 @@ class Proxies {
   absl::Status Handle(Stream& stream, const Request& request);
   absl::Status Subscribe(Stream& stream, const Request::Node& node);
   absl::Status Follow(Stream& stream);
+  // ResourceExhausted if the stream's namespace has no room for another one.
+  absl::Status Authorize(Stream& stream);
   // Nothing: the stream no longer counts as a guest.
   void Charge(uint64_t number, std::optional<size_t> bytes);
   void Evict(uint64_t number);
@@ -107,6 +110,7 @@ class Proxies {
   // first.
   std::map<uint64_t, size_t> guests_;
   size_t guest_bytes_ = 0;
+  Holdings authorized_;  // by Stream::owner
   uint64_t started_ = 0, refused_ = 0;
   ByType<uint64_t> responses_, nacks_;
   Instant warned_until_ = Instant::Past();  // each warning takes an interval

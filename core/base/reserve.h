@@ -1,13 +1,13 @@
 // The rule for a limit that all namespaces share (docs/reference/limits.md#shares).
-#ifndef KONSUL_CORE_HTTP_RESERVE_H_
-#define KONSUL_CORE_HTTP_RESERVE_H_
+#ifndef KONSUL_CORE_BASE_RESERVE_H_
+#define KONSUL_CORE_BASE_RESERVE_H_
 
 #include <cstddef>
 
 #include "absl/strings/string_view.h"
 #include "core/base/holdings.h"
 
-namespace konsul::http {
+namespace konsul {
 
 // One namespace may use the whole limit. Beyond it lies a reserve of one eighth, for the namespaces
 // that hold less than half of that.
@@ -24,6 +24,6 @@ inline bool FitsLimitOrReserve(size_t limit, const Holdings& used, absl::string_
   return used.total() < limit || FitsReserve(limit, used.total(), used.HeldBy(name_space));
 }
 
-}  // namespace konsul::http
+}  // namespace konsul
 
-#endif  // KONSUL_CORE_HTTP_RESERVE_H_
+#endif  // KONSUL_CORE_BASE_RESERVE_H_
