@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/algorithm/container.h"
+#include "absl/cleanup/cleanup.h"
 #include "absl/strings/ascii.h"
 #include "core/acl/grant_parts.h"
 #include "core/acl/resolver.h"
@@ -93,12 +94,13 @@ class AgentResolver final : public Resolver {
     const Instant deadline = node_.env.After(cached == nullptr ? kFirstTimeout : kRefreshTimeout);
     if (freshness != Freshness::kCached) return Load(secret, freshness, deadline);
     // Concurrent requests would each fetch and compile all rules of the token.
-    const auto [loading, is_first] = loading_.emplace(secret);
-    if (!is_first) return AwaitLoad(secret, deadline);
-    const Resolved loaded = Load(secret, freshness, deadline);
-    loading_.erase(loading);
-    loaded_.NotifyAll();
-    return loaded;
+    if (loading_.contains(secret)) return AwaitLoad(secret, deadline);
+    const auto loading = loading_.emplace(secret).first;
+    const absl::Cleanup notify = [&] {
+      loading_.erase(loading);
+      loaded_.NotifyAll();
+    };
+    return Load(secret, freshness, deadline);
   }
 
   Resolved AwaitLoad(absl::string_view secret, Instant deadline) {
