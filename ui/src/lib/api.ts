@@ -98,7 +98,7 @@ function withDc(path: string): string {
 }
 
 const CLUSTER_WIDE =
-  /^\/v1\/(status|chaos|cluster|connect\/ca|mesh\/peers|peerings?|operator|coordinate|namespaces?|segments?|usage\/settings|remediation\/(stop|resume)|catalog\/datacenters|acl\/(token\/self|logout)|agent\/(ui|members|metrics|maintenance))\b|[?&]ns=/;
+  /^\/v1\/(status|snapshot|alert\/destinations?|chaos|cluster|connect\/ca|mesh\/peers|peerings?|operator|coordinate|namespaces?|segments?|usage\/settings|remediation\/(stop|resume)|catalog\/datacenters|acl\/(token\/self|logout)|agent\/(ui|members|metrics|maintenance))\b|[?&]ns=/;
 
 /** Adds the selected namespace, unless the path names one or the route has no use for it. */
 export const withNs = (path: string) =>

@@ -2,8 +2,10 @@ export * from './api';
 export * from './base64';
 export * from './csv';
 export * from './download';
+export * from './duration';
 export * from './format';
 export * from './hooks';
+export { need, useCan, useDecisions, useDenial, type Need, type Needs } from './permissions';
 export * from './router';
 export {
   DEFAULT_NS,

@@ -65,6 +65,23 @@ export async function fakeFetch(input: string, init: RequestInit = {}): Promise<
   return new Response(sent.text, { status: sent.status, headers });
 }
 
+/**
+ * Grants only these permissions, such as `operator:read`, `key:write app/a`, or `key:write app/*`
+ * for a prefix. Without this, the request fails and the UI shows everything.
+ */
+export function grant(...granted: string[]): void {
+  const allows = (asked: string) =>
+    granted.some((each) =>
+      each.endsWith('*') ? asked.startsWith(each.slice(0, -1)) : asked.trim() === each,
+    );
+  mockApi({
+    'POST /v1/internal/acl/authorize': ({ body }) =>
+      (JSON.parse(body) as Record<string, string>[]).map(({ Resource, Access, Segment }) => ({
+        Allow: allows(`${Resource}:${Access!.replace('-prefix', '')} ${Segment}`),
+      })),
+  });
+}
+
 interface ClientMessage {
   Op: string;
   ID: string;

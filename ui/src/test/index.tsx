@@ -8,6 +8,7 @@ import { agentInfo, setToken, type AgentInfo } from '../lib/session';
 export { act, fireEvent, screen, waitFor, within } from '@testing-library/preact';
 export * from './downloads';
 export * from './fakes';
+export * from './forms';
 
 /** Renders a page, with toasts, at a URL such as `/ui/dc1/services?q=web`. */
 export function renderAt(

@@ -2,6 +2,7 @@ import { cleanup, configure } from '@testing-library/preact';
 import { afterEach, beforeEach, vi } from 'vitest';
 import { toasts } from '../components/Toast';
 import { leaderless } from '../lib/follow';
+import { resetPermissions } from '../lib/permissions';
 import { syncRoute } from '../lib/router';
 import { agentInfo, loginOpen, setToken } from '../lib/session';
 import { stopSocket } from '../lib/socket';
@@ -31,6 +32,7 @@ afterEach(() => {
   cleanup();
   stopSocket();
   resetFakes();
+  resetPermissions();
   setToken('');
   loginOpen.set(false);
   leaderless.set(false);
