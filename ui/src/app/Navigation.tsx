@@ -5,7 +5,7 @@ import { href, useAgent, useRoute } from '../lib';
 import { useStore } from '../lib/store';
 import { setTheme, themeChoice } from '../lib/theme';
 import mark from './mark.svg';
-import { enabledSections, GROUPS } from './sections';
+import { GROUPS, useSections } from './sections';
 import type { Overlay } from './Shortcuts';
 
 const THEMES = [
@@ -31,6 +31,7 @@ export function Navigation({ open }: Props) {
   // Key search is a view of Key/Value.
   const route = useRoute();
   const section = route.section === 'search' ? 'kv' : route.section;
+  const usable = useSections();
   const accordion = useId();
   const agent = useAgent();
   const theme = useStore(themeChoice);
@@ -38,8 +39,8 @@ export function Navigation({ open }: Props) {
     <>
       <nav class="nav" aria-label="Main">
         {Object.entries(GROUPS).map(([group, sections]) => {
-          const links = enabledSections(sections)
-            .filter(({ id }) => id !== 'search')
+          const links = sections
+            .filter((each) => usable.includes(each) && each.id !== 'search')
             .map(({ id, label, icon: Icon }) => (
               <a key={id} href={href([id])} aria-current={id === section ? 'page' : undefined}>
                 <Icon size={16} aria-hidden />

@@ -2,7 +2,7 @@ import { Boxes, Server, TextSearch, type LucideIcon } from 'lucide-preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { Modal, StatusIcon } from '../components';
 import { apiPath, hasFeature, href, navigate, useDebounced, usePaged } from '../lib';
-import { enabledSections } from './sections';
+import { useSections } from './sections';
 
 interface Entry {
   label: string;
@@ -29,7 +29,7 @@ function useEntries(q: string): Entry[] {
     ({ Name }) => !services.some((each) => each.Name === Name),
   );
   const nodes = useMatches<{ Node: string; Status: string }>('/v1/browse/nodes', q);
-  const pages = enabledSections().filter((s) =>
+  const pages = useSections().filter((s) =>
     `${s.label} ${s.id}`.toLowerCase().includes(q.toLowerCase()),
   );
   const search = { label: `Search keys for “${q}”`, kind: 'Key/Value', icon: TextSearch };

@@ -2,7 +2,7 @@ import { useLayoutEffect } from 'preact/hooks';
 import { Checkbox, Modal } from '../components';
 import { href, navigate } from '../lib';
 import { readStorage, Store, useStore, writeStorage } from '../lib/store';
-import { enabledSections } from './sections';
+import { enabledSections, useSections } from './sections';
 
 export type Overlay = 'menu' | 'palette' | 'help';
 
@@ -28,7 +28,8 @@ export function useShortcuts(open: (overlay: Overlay) => void): void {
         event.target.closest('input, textarea, select, [data-editor]');
       if (typing || ctrlKey || metaKey || altKey || !singleKeys.get()) return;
 
-      const section = Date.now() < chordUntil && enabledSections().find((s) => s.key === key);
+      const section =
+        Date.now() < chordUntil && enabledSections().find((s) => s.key && s.key === key);
       chordUntil = key === 'g' && !section ? Date.now() + CHORD_TIMEOUT_MS : 0;
       if (section) navigate(href([section.id]));
       else if (key === '?') open('help');
@@ -54,7 +55,9 @@ export function ShortcutsDialog({ onClose }: { onClose: () => void }) {
     ['Go to anything', MODIFIER, 'K'],
     ['Search this page', '/'],
     ['Show this help', '?'],
-    ...enabledSections().map(({ label, key }) => [label, 'g', key]),
+    ...useSections()
+      .filter(({ key }) => key)
+      .map(({ label, key }) => [label, 'g', key]),
   ];
   return (
     <Modal title="Keyboard shortcuts" onClose={onClose}>

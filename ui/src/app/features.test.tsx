@@ -29,6 +29,7 @@ it('hides sections from the navigation, shortcuts and palette', async () => {
   mockApi({ '/v1/browse/nodes': page([{ Node: 'edge-1', Status: 'passing' }]) });
   const hidden = /Alerts|Anomalies|Remediation|Capacity|Portal|Usage|Edge/;
   const { user } = open('unknown', ALL);
+  await screen.findByText('Metrics');
   expect(screen.getByLabelText('Main').textContent).toContain('IncidentsMetricsTraffic');
   expect(screen.getByLabelText('Main').textContent).not.toMatch(hidden);
   await user.keyboard('gr?');

@@ -8,9 +8,11 @@ import {
   Braces,
   Coins,
   Cpu,
+  DatabaseBackup,
   FileCog,
   FlaskConical,
   FolderTree,
+  GitBranch,
   Globe,
   Handshake,
   HeartPulse,
@@ -29,14 +31,14 @@ import {
 } from 'lucide-preact';
 import type { ComponentType } from 'preact';
 import { lazy } from '../components/lazy';
-import { hasFeature } from '../lib';
+import { hasFeature, need, useAgent, useDecisions, type Need } from '../lib';
 
 export interface Section {
   /** The URL segment after the datacenter. */
   id: string;
   label: string;
   icon: LucideIcon;
-  /** The key that opens the section after `g`. */
+  /** The key that opens the section after `g`, or ''. */
   key: string;
   /** The name in `disable_features` that hides the section. */
   feature?: string;
@@ -69,6 +71,8 @@ export const GROUPS: Record<string, Section[]> = {
     section('nodes', 'Nodes', Server, 'n', () => import('../pages/nodes')),
     section('kv', 'Key/Value', FolderTree, 'k', () => import('../pages/kv')),
     section('search', 'Key search', TextSearch, 'q', () => import('../pages/kv')),
+    section('gitops', 'GitOps', GitBranch, '', () => import('../pages/gitops')),
+    section('acls', 'Access control', ShieldCheck, 'a', () => import('../pages/acls')),
   ],
   Incidents: [
     section('alerts', 'Alerts', Bell, 'r', () => import('../pages/alerts')),
@@ -86,7 +90,6 @@ export const GROUPS: Record<string, Section[]> = {
   Teams: [
     section('portal', 'Portal', BookUser, 'g', () => import('../pages/portal')),
     section('namespaces', 'Namespaces', Blocks, 't', () => import('../pages/namespaces')),
-    section('acls', 'Access control', ShieldCheck, 'a', () => import('../pages/acls')),
     section('segments', 'Segments', Network, 'w', () => import('../pages/segments')),
     section('usage', 'Usage', Coins, 'u', () => import('../pages/usage')),
   ],
@@ -96,6 +99,13 @@ export const GROUPS: Record<string, Section[]> = {
     section('edge', 'Edge', Cpu, 'b', () => import('../pages/edge')),
   ],
   Tools: [
+    section(
+      'backups',
+      'Backups and credentials',
+      DatabaseBackup,
+      '',
+      () => import('../pages/backups'),
+    ),
     section('sessions', 'Sessions', LockKeyhole, 'l', () => import('../pages/sessions')),
     section('events', 'Events', Radio, 'e', () => import('../pages/events')),
     section('chaos', 'Chaos results', FlaskConical, 'c', () => import('../pages/chaos')),
@@ -105,4 +115,23 @@ export const GROUPS: Record<string, Section[]> = {
 
 export const SECTIONS = Object.values(GROUPS).flat();
 
-export const enabledSections = (of = SECTIONS) => of.filter(({ feature }) => hasFeature(feature));
+export const enabledSections = () => SECTIONS.filter(({ feature }) => hasFeature(feature));
+
+/**
+ * The enabled sections that the token can use. Only sections that need one known permission are
+ * hidden: the others list what the token may read, which can be a single key or service.
+ */
+export function useSections(): Section[] {
+  const operator = need('operator:read');
+  const needs: Record<string, Need> = {
+    backups: operator,
+    chaos: operator,
+    federation: operator,
+    metrics: need('agent:read', useAgent().Node),
+    peers: need('peering:read'),
+    segments: operator,
+  };
+  const decisions = useDecisions(Object.values(needs));
+  const hidden = Object.keys(needs).filter((_, i) => !decisions[i]);
+  return enabledSections().filter(({ id }) => !hidden.includes(id));
+}

@@ -2,6 +2,8 @@ import { Check, Copy, LoaderCircle, type LucideIcon } from 'lucide-preact';
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { cx } from '../lib/format';
+import type { Needs } from '../lib/permissions';
+import { Can } from './Can';
 import { toast } from './Toast';
 
 interface Look {
@@ -10,18 +12,25 @@ interface Look {
   icon?: LucideIcon;
   /** The accessible name and tooltip. Required if there are no children. */
   label?: string;
+  /** Hides the button unless the token has these permissions. */
+  needs?: Needs;
   children?: ComponentChildren;
 }
 
 const classes = ({ variant, small, children }: Look, extra?: unknown) =>
   cx('btn', variant && `btn-${variant}`, small && 'btn-small', !children && 'btn-icon', extra);
 
+const guarded = (needs: Needs | undefined, control: JSX.Element) =>
+  needs ? <Can needs={needs}>{control}</Can> : control;
+
 type ButtonProps = Look & { busy?: boolean } & Omit<JSX.IntrinsicElements['button'], keyof Look>;
 
 /** A busy button keeps the focus but ignores clicks. */
-export function Button({ variant, small, icon, label, busy, children, ...rest }: ButtonProps) {
+export function Button(props: ButtonProps) {
+  const { variant, small, icon, label, busy, needs, children, ...rest } = props;
   const Icon = busy ? LoaderCircle : icon;
-  return (
+  return guarded(
+    needs,
     <button
       type="button"
       aria-label={label}
@@ -33,18 +42,19 @@ export function Button({ variant, small, icon, label, busy, children, ...rest }:
     >
       {Icon && <Icon size={15} aria-hidden class={busy ? 'spin' : undefined} />}
       {children}
-    </button>
+    </button>,
   );
 }
 
 export function LinkButton(props: Look & { href: string; external?: boolean }) {
   const { href, external, icon: Icon, label, children } = props;
   const target = external ? { target: '_blank', rel: 'noopener noreferrer' } : {};
-  return (
+  return guarded(
+    props.needs,
     <a href={href} class={classes(props)} aria-label={label} title={label} {...target}>
       {Icon && <Icon size={15} aria-hidden />}
       {children}
-    </a>
+    </a>,
   );
 }
 

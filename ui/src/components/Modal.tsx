@@ -3,9 +3,10 @@ import type { ComponentChildren } from 'preact';
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { cx } from '../lib/format';
 import { useAction } from '../lib/hooks';
+import { useDenial, type Needs } from '../lib/permissions';
 import { Button } from './Button';
 import { Form, TextField } from './Form';
-import { Failure } from './Status';
+import { Failure, Notice } from './Status';
 
 interface ModalProps {
   title: string;
@@ -59,6 +60,8 @@ interface ConfirmProps {
   destructive?: boolean;
   /** For example, while the number of affected items is loading. */
   disabled?: boolean;
+  /** Disables the confirmation, and names the permission, if the token lacks one. */
+  needs?: Needs;
   /** Text that the user must type first. */
   requireText?: string;
   /** States how much will be deleted or changed. */
@@ -69,7 +72,9 @@ export function Confirm(props: ConfirmProps) {
   const { title, onClose, requireText, destructive = true } = props;
   const [typed, setTyped] = useState('');
   const action = useAction(props.onConfirm);
-  const blocked = props.disabled || (requireText !== undefined && typed !== requireText);
+  const denial = useDenial(props.needs);
+  const blocked =
+    props.disabled || !!denial || (requireText !== undefined && typed !== requireText);
   const submit = async () => !blocked && (await action.run()) && onClose();
   return (
     <Modal title={title} wide={props.wide} onClose={onClose}>
@@ -78,6 +83,7 @@ export function Confirm(props: ConfirmProps) {
         {requireText !== undefined && (
           <TextField label={`Type ${requireText} to confirm`} value={typed} onChange={setTyped} />
         )}
+        {denial && <Notice tone="warning">{denial}</Notice>}
         <Failure error={action.error} />
         <div class="actions">
           <Button onClick={onClose}>Cancel</Button>

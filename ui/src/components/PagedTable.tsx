@@ -10,6 +10,7 @@ interface PagedTableProps<T> {
   /** The default is the position. */
   rowKey?: (row: T) => string;
   empty: ComponentChildren;
+  noun?: string | false;
   requires?: string;
 }
 

@@ -44,6 +44,15 @@ export function Empty({ title, icon: Icon = Inbox, tone, action, children }: Emp
   );
 }
 
+/** A list whose rows were all removed by a search or a filter. */
+export function NoMatch({ noun }: { noun: string }) {
+  return (
+    <Empty icon={SearchX} title={`No matching ${noun}`}>
+      Change the search or remove the filter.
+    </Empty>
+  );
+}
+
 export function Skeleton({ rows = 4 }: { rows?: number }) {
   return (
     <div class="skeleton" role="status" aria-label="Loading">
@@ -92,6 +101,7 @@ export function FeatureDisabled({ name }: { name: string }) {
 export function Forbidden({ requires, error }: { requires?: string; error?: ApiError }) {
   const loggedIn = useToken() !== '';
   const home = homeNs.get();
+  const elsewhere = home !== DEFAULT_NS && home !== currentNs();
   const invalid = error?.message.includes('ACL not found');
   const login = (
     <Button variant="primary" onClick={openLogin}>
@@ -113,7 +123,7 @@ export function Forbidden({ requires, error }: { requires?: string; error?: ApiE
       action={
         <>
           {login}
-          {error?.message.includes('no permissions in namespace') && <HomeLink />}
+          {(elsewhere || error?.message.includes('no permissions in namespace')) && <HomeLink />}
         </>
       }
     >
@@ -124,8 +134,8 @@ export function Forbidden({ requires, error }: { requires?: string; error?: ApiE
           Requires <code>{requires}</code>.
         </>
       )}
-      {home !== DEFAULT_NS &&
-        ` The token belongs to the namespace ${home}; other namespaces and cluster-wide pages need a token of the default namespace.`}
+      {elsewhere &&
+        ` The token belongs to the namespace ${home}; other namespaces need a token of the default namespace.`}
     </Empty>
   );
 }
@@ -196,6 +206,8 @@ interface AsyncProps<T> {
   resource: Resource<T>;
   /** Shown if the data is null or an empty array. */
   empty?: ComponentChildren;
+  /** Names the rows, so that a list that ACLs have emptied says so instead of `empty`. */
+  noun?: string | false;
   /** Shown after a 404 response. */
   notFound?: ComponentChildren;
   /** The permission to name after a 403 response. */
@@ -207,12 +219,27 @@ interface AsyncProps<T> {
 /** Renders a resource's data, or its loading, empty, forbidden, error or disconnected state. */
 export function Async<T>(props: AsyncProps<T>) {
   const { data, error, loading, stale, filtered, refresh } = props.resource;
+  const anonymous = useToken() === '' && agentInfo.get()?.ACLsEnabled;
   if (data === undefined) {
     if (!error) return loading ? <Skeleton rows={props.skeletonRows} /> : null;
     if (error.status === 404 && props.notFound) return <>{props.notFound}</>;
     return <ErrorState error={error} retry={refresh} requires={props.requires} />;
   }
   const empty = data === null || (Array.isArray(data) && data.length === 0);
+  const hidden = empty && filtered && props.noun;
+  // The agent does not report to anonymous callers that ACLs have removed rows.
+  const mayBeHidden = empty && anonymous && props.noun;
+  const none = hidden ? (
+    <Empty
+      icon={EyeOff}
+      title={`No ${hidden} that you may read`}
+      action={<Button onClick={openLogin}>Use another token</Button>}
+    >
+      ACLs hide some results from your token.
+    </Empty>
+  ) : (
+    (props.empty ?? <Empty title="Nothing to show" />)
+  );
   return (
     <div class="async" aria-busy={loading}>
       {stale && (
@@ -221,11 +248,11 @@ export function Async<T>(props: AsyncProps<T>) {
           <span>May be out of date. {error?.message ?? 'The cluster has no leader.'}</span>
         </p>
       )}
-      {empty ? (props.empty ?? <Empty title="Nothing to show" />) : props.children(data!)}
-      {filtered && (
+      {empty ? none : props.children(data!)}
+      {!hidden && (filtered || mayBeHidden) && (
         <p class="async-note tone-neutral">
           <EyeOff size={14} aria-hidden />
-          <span>ACLs hide some results.</span>
+          <span>{filtered ? 'ACLs hide some results.' : 'ACLs may hide results.'}</span>
           <button type="button" class="link" onClick={openLogin}>
             Log in for more access
           </button>

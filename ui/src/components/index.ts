@@ -1,12 +1,15 @@
 import { lazy } from './lazy';
 
 export * from './Button';
+export * from './Can';
 export * from './Conflict';
+export * from './Fields';
 export * from './Form';
 export * from './Layout';
 export * from './List';
 export * from './Meter';
 export * from './Modal';
+export * from './ObjectEditor';
 export * from './PagedTable';
 export * from './States';
 export * from './Status';

@@ -1,4 +1,4 @@
-import { Trash2, UserPlus } from 'lucide-preact';
+import { Trash2, UserCheck, UserPlus } from 'lucide-preact';
 import { useId, useState } from 'preact/hooks';
 import { useLoginMethods } from '../../app/LoginMethods';
 import {
@@ -8,6 +8,7 @@ import {
   Confirm,
   Empty,
   FilterBar,
+  NoMatch,
   Notice,
   Pager,
   RelativeTime,
@@ -20,7 +21,7 @@ import {
   useLocalPages,
   type Column,
 } from '../../components';
-import { api, apiPath, plural, useLive, useQueryParam } from '../../lib';
+import { api, apiDuration, apiPath, plural, useLive, useQueryParam } from '../../lib';
 import { useCanWrite } from './checks';
 import { Header, LinkFilter } from './Lists';
 import { pageHref, type Link } from './model';
@@ -82,7 +83,7 @@ function AssignDialog({ role, subject = {}, onClose }: AssignProps & { onClose: 
       Role: { ID: roles[0]!.ID },
       [kind]: name.trim(),
       AuthMethod: toToken ? undefined : method.trim(),
-      ExpirationTTL: ttl.trim() || undefined,
+      ExpirationTTL: apiDuration(ttl) || undefined,
       Description,
     };
     await api.put('/v1/acl/assignment', { json });
@@ -117,7 +118,7 @@ function AssignDialog({ role, subject = {}, onClose }: AssignProps & { onClose: 
         </datalist>
         <TextField
           label="Expires after"
-          hint="A duration such as 30m or 720h. If empty, the assignment is permanent."
+          hint="A duration such as 30m or 30d. If empty, the assignment is permanent."
           value={ttl}
           onChange={setTtl}
         />
@@ -149,9 +150,9 @@ interface DialogProps {
 }
 
 function ExtendDialog({ assignment, onClose }: DialogProps) {
-  const [ttl, setTtl] = useState('24h');
+  const [ttl, setTtl] = useState('1d');
   async function extend() {
-    await api.put(`${pathOf(assignment)}/extend`, { json: { ExpirationTTL: ttl.trim() } });
+    await api.put(`${pathOf(assignment)}/extend`, { json: { ExpirationTTL: apiDuration(ttl) } });
     toast.success('Changed the expiry of the assignment.');
   }
   return (
@@ -170,7 +171,7 @@ function ExtendDialog({ assignment, onClose }: DialogProps) {
         <TextField
           label="Expires after"
           required
-          hint="A duration from now, such as 30m or 720h."
+          hint="A duration from now, such as 30m or 30d."
           value={ttl}
           onChange={setTtl}
         />
@@ -277,7 +278,7 @@ export function Assignments() {
     ),
   };
   const empty = (
-    <Empty title="No assignments">
+    <Empty icon={UserCheck} title="No assignments">
       An assignment gives a role to a user, a group or a token, permanently or until it expires.
     </Empty>
   );
@@ -299,7 +300,7 @@ export function Assignments() {
         <Async resource={all} empty={empty} requires="acl:read">
           {() =>
             matches.length === 0 ? (
-              <Empty title="No matching assignments" />
+              <NoMatch noun="assignments" />
             ) : (
               <Table
                 label="Assignments"

@@ -1,4 +1,4 @@
-import { Plus, Trash2 } from 'lucide-preact';
+import { LogIn, Plus, Trash2 } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { redirectUri } from '../../app/sso';
 import {
@@ -22,9 +22,12 @@ import {
 } from '../../components';
 import {
   api,
+  apiDuration,
   DEFAULT_NS,
   href,
   navigate,
+  need,
+  shortDuration,
   useAction,
   useLeaveGuard,
   useLive,
@@ -72,14 +75,25 @@ const COLUMNS: Column<AuthMethod>[] = [
   },
   { header: 'Type', cell: (method) => <Tag>{method.Type}</Tag> },
   { header: 'Token scope', cell: (m) => (m.TokenLocality === 'global' ? 'Global' : 'Local') },
-  { header: 'Token lifetime', cell: (method) => method.MaxTokenTTL || 'Unlimited' },
+  {
+    header: 'Token lifetime',
+    cell: (method) => shortDuration(method.MaxTokenTTL ?? '') || 'Unlimited',
+  },
 ];
 
 /** The agent allows at most 1,000 auth methods, so this list is not paged. */
 export function AuthMethods() {
   const methods = useLive<AuthMethod[]>('/v1/acl/auth-methods');
   const empty = (
-    <Empty title="No auth methods">
+    <Empty
+      icon={LogIn}
+      title="No auth methods"
+      action={
+        <LinkButton needs={need('acl:write')} href={pageHref('auth-methods', 'create')}>
+          Add the first method
+        </LinkButton>
+      }
+    >
       An auth method issues tokens to people through LDAP, OIDC, GitHub or SAML, and to workloads
       with a JWT or a Kubernetes service account.
     </Empty>
@@ -122,7 +136,10 @@ function SettingField({
   );
 }
 
-const draftOf = (method: AuthMethod) => ({ method, ...splitConfig(method.Type, method.Config) });
+const draftOf = (method: AuthMethod) => ({
+  method: { ...method, MaxTokenTTL: shortDuration(method.MaxTokenTTL ?? '') } as AuthMethod,
+  ...splitConfig(method.Type, method.Config),
+});
 type Draft = ReturnType<typeof draftOf>;
 
 function blank(): Draft {
@@ -160,7 +177,11 @@ function MethodFields({
       {creating && <Select label="Type" options={types} {...field('Type')} />}
       <TextField label="Display name" hint="Shown in the login dialog." {...field('DisplayName')} />
       <TextField label="Description" {...field('Description')} />
-      <TextField label="Token lifetime" hint="A duration such as 8h." {...field('MaxTokenTTL')} />
+      <TextField
+        label="Token lifetime"
+        hint="A duration such as 8h or 1d."
+        {...field('MaxTokenTTL')}
+      />
       <Checkbox
         label="Tokens are valid in all datacenters"
         checked={method.TokenLocality === 'global'}
@@ -228,7 +249,7 @@ export function AuthMethodPage({ name }: { name: string }) {
     const { method } = draft!;
     const json = {
       ...method,
-      MaxTokenTTL: method.MaxTokenTTL?.trim() || undefined,
+      MaxTokenTTL: apiDuration(method.MaxTokenTTL ?? '') || undefined,
       Config: joinConfig(method.Type, draft!),
     };
     await api.put(pathOf(name), { json });
@@ -273,7 +294,7 @@ export function AuthMethodPage({ name }: { name: string }) {
         <div class="acl-layout">
           <Card>
             <Form onSubmit={save.run}>
-              <fieldset class="acl-fields stack" disabled={!canWrite}>
+              <fieldset class="acl-fields stack" disabled={canWrite === false}>
                 <MethodFields draft={draft} creating={!name} onChange={setDraft} />
               </fieldset>
               {outdated && (
@@ -298,7 +319,7 @@ export function AuthMethodPage({ name }: { name: string }) {
               )}
             </Form>
           </Card>
-          {stored && <BindingRules method={name} canWrite={canWrite} />}
+          {stored && <BindingRules method={name} canWrite={!!canWrite} />}
         </div>
       )}
       {deleting && (

@@ -1,4 +1,4 @@
-import { Pencil, Plus, Trash2 } from 'lucide-preact';
+import { Link, Pencil, Plus, Trash2 } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import {
   Async,
@@ -126,7 +126,7 @@ export function BindingRules({ method, canWrite }: { method: string; canWrite: b
     </Button>
   );
   const empty = (
-    <Empty title="No binding rules">
+    <Empty icon={Link} title="No binding rules">
       A login needs a matching rule, or a role assigned to the user or to one of the user's groups.
     </Empty>
   );

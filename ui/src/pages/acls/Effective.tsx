@@ -1,4 +1,4 @@
-import { ChevronRight } from 'lucide-preact';
+import { ChevronRight, ShieldOff } from 'lucide-preact';
 import { Fragment } from 'preact';
 import {
   Async,
@@ -69,7 +69,12 @@ const COLUMNS: Column<Role>[] = [
 function Grants({ Roles, Policies }: Permissions) {
   const roles = useLocalPages(Roles ?? []);
   const policies = useLocalPages(Policies ?? []);
-  if (roles.rows.length + policies.rows.length === 0) return <Empty title="No roles or policies" />;
+  if (roles.rows.length + policies.rows.length === 0)
+    return (
+      <Empty icon={ShieldOff} title="No roles or policies">
+        Only the default policy applies. An administrator can link a policy or assign a role.
+      </Empty>
+    );
   return (
     <>
       {roles.rows.length > 0 && (

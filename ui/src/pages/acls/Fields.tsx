@@ -62,7 +62,7 @@ function NewTokenOptions({ value, onChange }: Props) {
         label="Expires after"
         value={value.ExpirationTTL ?? ''}
         onChange={(text) => onChange({ ExpirationTTL: text.trim() })}
-        hint={`A duration such as 30m or 720h. If empty, the token ${expiry}. Cannot be changed later.`}
+        hint={`A duration such as 30m or 30d. If empty, the token ${expiry}. Cannot be changed later.`}
       />
       <Checkbox
         label={`Local token: valid only in ${useDc()}`}

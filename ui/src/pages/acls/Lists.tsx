@@ -1,4 +1,14 @@
-import { Box, FileCode, FileText, Plus, Server, Users, X, type LucideIcon } from 'lucide-preact';
+import {
+  Box,
+  FileCode,
+  FileText,
+  Plus,
+  Server,
+  ShieldCheck,
+  Users,
+  X,
+  type LucideIcon,
+} from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import {
   Async,
@@ -7,6 +17,7 @@ import {
   Empty,
   FilterBar,
   LinkButton,
+  NoMatch,
   PageHeader,
   Pager,
   RelativeTime,
@@ -17,7 +28,16 @@ import {
   Tags,
   type Column,
 } from '../../components';
-import { apiPath, setQuery, useFetch, usePaged, usePolled, useQueryParam } from '../../lib';
+import {
+  apiPath,
+  need,
+  setQuery,
+  useCan,
+  useFetch,
+  usePaged,
+  usePolled,
+  useQueryParam,
+} from '../../lib';
 import { useCanWrite, useSelf } from './checks';
 import { LimitMark, type Limited } from './Limits';
 import {
@@ -42,11 +62,15 @@ const TABS = {
 };
 
 export function Header({ current, actions }: { current: string; actions?: ComponentChildren }) {
-  const tabs = Object.entries(TABS).map(([id, { title }]) => ({
-    id,
-    label: title,
-    href: pageHref(id),
-  }));
+  const canRead = useCan(need('acl:read'));
+  const usable = ([id]: [string, unknown]) => canRead || id === 'effective' || id === current;
+  const tabs = Object.entries(TABS)
+    .filter(usable)
+    .map(([id, { title }]) => ({
+      id,
+      label: title,
+      href: pageHref(id),
+    }));
   const description = 'A token gets its permissions from policies, directly or through roles.';
   return (
     <>
@@ -165,9 +189,17 @@ export function ObjectList({ kind }: { kind: Kind }) {
     </LinkButton>
   );
   const empty = Object.values(filters).some(Boolean) ? (
-    <Empty title={`No matching ${kind}`}>Change the search or remove the filter.</Empty>
+    <NoMatch noun={kind} />
   ) : (
-    <Empty title={`No ${kind}`}>Create a {noun} to grant permissions.</Empty>
+    <Empty
+      icon={ShieldCheck}
+      title={`No ${kind}`}
+      action={
+        create && <LinkButton href={pageHref(kind, 'create')}>Add the first {noun}</LinkButton>
+      }
+    >
+      A {noun} grants permissions. Creating one requires <code>acl:write</code>.
+    </Empty>
   );
   const columns = columnsOf(kind, self?.AccessorID, limited.data);
   return (

@@ -84,7 +84,7 @@ export function ObjectPage({ kind, id, creating }: { kind: Kind; id: string; cre
         actions={actions}
       />
       {id && !form.stored && <Unavailable kind={kind} resource={form.resource} />}
-      {value && !canWrite && (
+      {value && canWrite === false && (
         <Notice title="Read-only.">
           Changes require <code>acl:write</code>.
         </Notice>
@@ -117,7 +117,7 @@ export function ObjectPage({ kind, id, creating }: { kind: Kind; id: string; cre
                 onChange={form.edit}
                 onSave={submit}
                 creating={creating}
-                readOnly={!canWrite}
+                readOnly={canWrite === false}
               />
               {own && dirty && (
                 <Notice tone="warning">
@@ -150,7 +150,7 @@ export function ObjectPage({ kind, id, creating }: { kind: Kind; id: string; cre
           </Card>
           <div class="stack">
             {object && <Details kind={kind} object={object} />}
-            {object?.AccessorID && <TokenLimits id={id} own={own} canWrite={canWrite} />}
+            {object?.AccessorID && <TokenLimits id={id} own={own} canWrite={!!canWrite} />}
             {object && kind !== 'policies' && (
               <Effective
                 key={object.Hash}

@@ -1,4 +1,4 @@
-import { RefreshCw, Trash2, X } from 'lucide-preact';
+import { RefreshCw, Trash2, UserRound, X } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import {
   Async,
@@ -8,6 +8,7 @@ import {
   Empty,
   FilterBar,
   KeyValues,
+  NoMatch,
   PageHeader,
   Pager,
   RelativeTime,
@@ -166,7 +167,7 @@ export function Users() {
     .sort((a, b) => a.Name.localeCompare(b.Name));
   const paged = useLocalPages(matches, 50);
   const empty = (
-    <Empty title="No users">
+    <Empty icon={UserRound} title="No users">
       A user appears here after the first login through LDAP, OIDC, GitHub or SAML, in the namespace
       of the auth method.
     </Empty>
@@ -187,7 +188,7 @@ export function Users() {
         <Async resource={users} empty={empty} requires="acl:read">
           {() =>
             matches.length === 0 ? (
-              <Empty title="No matching users" />
+              <NoMatch noun="users" />
             ) : (
               <Table label="Users" columns={COLUMNS} rows={paged.rows} rowKey={(user) => user.ID} />
             )

@@ -3,6 +3,7 @@ import Acls from '.';
 import { token } from '../../lib/session';
 import {
   findEditor,
+  grant,
   mockApi,
   page,
   pushLive,
@@ -40,6 +41,7 @@ const field = (label: string) => screen.findByLabelText<HTMLInputElement>(label)
 const sent = (path: string, method = 'PUT'): unknown =>
   JSON.parse(requestsTo(path, method).at(-1)!.body);
 
+beforeEach(() => grant('acl:read', 'acl:write', 'operator:write'));
 beforeEach(() =>
   mockApi({
     '/v1/acl/token/self': { AccessorID: OWN, Policies: [{ ID }] },
@@ -47,7 +49,6 @@ beforeEach(() =>
       'builtin/dns': { Schema: '' },
       'builtin/node': { Schema: '{}' },
     },
-    'POST /v1/internal/acl/authorize': [{ Allow: true }],
     'POST /v1/acl/explain': { Allow: false, Rule: '', Reason: 'No rule matches.' },
     '/v1/browse/*': page([]),
     [TOKEN_PATH]: TOKEN,
@@ -79,7 +80,7 @@ describe('lists', () => {
     for (const [tab, text] of [
       ['Policies', 'dc9'],
       ['Roles', 'No roles'],
-      ['Auth methods', '1h0m0s'],
+      ['Auth methods', '1h'],
     ]) {
       await user.click(await screen.findByRole('link', { name: tab }));
       await screen.findByText(text!);
@@ -171,8 +172,8 @@ describe('tokens', () => {
   });
 
   it('is read-only without acl:write', async () => {
+    grant('acl:read');
     mockApi({
-      'POST /v1/internal/acl/authorize': [{ Allow: false }],
       [TOKEN_PATH]: { ...TOKEN, SecretID: '<hidden>' },
     });
     open(`/tokens/${ID}`);

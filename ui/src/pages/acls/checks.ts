@@ -1,15 +1,6 @@
 // Read-only requests that use POST, which the shared hooks do not cover.
 import { useEffect, useState } from 'preact/hooks';
-import {
-  api,
-  apiPath,
-  DEFAULT_NS,
-  useAgent,
-  useDebounced,
-  useFetch,
-  useToken,
-  type ApiError,
-} from '../../lib';
+import { api, need, useCan, useDebounced, useFetch, useToken, type ApiError } from '../../lib';
 import type { AclObject } from './model';
 
 const REPEAT_MS = 5000;
@@ -79,14 +70,9 @@ export const useDecision = (subject: Subject, permission: Permission) =>
 export const isSyntaxError = (error?: ApiError) =>
   error?.message.startsWith('Failed to parse ACL rules') ?? false;
 
-/** True until the agent reports otherwise. The agent enforces the permission in any case. */
-export function useCanWrite(Resource: 'acl' | 'operator' = 'acl'): boolean {
-  const question = [{ Resource, Access: 'write' }];
-  const ns = Resource === 'operator' && DEFAULT_NS;
-  const path = useAgent().ACLsEnabled ? apiPath('/v1/internal/acl/authorize', { ns }) : null;
-  const { data, error } = usePosted<{ Allow: boolean }[]>(path, question);
-  return data?.[0]?.Allow ?? !error?.forbidden;
-}
+/** Undefined while the permission loads. */
+export const useCanWrite = (resource: 'acl' | 'operator' = 'acl') =>
+  useCan(need(`${resource}:write`));
 
 /** The token that is logged in. */
 export const useSelf = () => useFetch<AclObject>(useToken() ? '/v1/acl/token/self' : null).data;

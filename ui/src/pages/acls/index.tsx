@@ -1,7 +1,7 @@
 import { ShieldOff } from 'lucide-preact';
 import { useLayoutEffect } from 'preact/hooks';
 import { Card, CodeBlock, Empty, NotFound, PageHeader } from '../../components';
-import { navigate, useAgent, useRoute } from '../../lib';
+import { navigate, need, useAgent, useCan, useRoute } from '../../lib';
 import './acls.css';
 import { Assignments } from './Assignments';
 import { AuthMethodPage, AuthMethods } from './AuthMethods';
@@ -60,9 +60,12 @@ export default function Acls() {
   const { params, query } = useRoute();
   const { ACLsEnabled } = useAgent();
   const [section, id] = params;
+  // Every token can read its own permissions.
+  const canRead = useCan(need('acl:read'));
   useLayoutEffect(() => {
-    if (section === undefined) navigate(pageHref('tokens'), { replace: true });
-  }, [section]);
+    if (section === undefined && canRead !== undefined)
+      navigate(pageHref(canRead ? 'tokens' : 'effective'), { replace: true });
+  }, [section, canRead]);
 
   if (!ACLsEnabled) return <Disabled />;
   if (section === undefined) return null;

@@ -1,4 +1,4 @@
-import { href, type Query } from '../../lib';
+import { apiDuration, href, type Query } from '../../lib';
 
 export interface Link {
   ID: string;
@@ -88,6 +88,7 @@ export const changesOf = (base: AclObject, value: AclObject): AclObject =>
 /** The request body. Datacenter lists are edited as comma-separated text and may hold blanks. */
 export function bodyOf(value: AclObject): string {
   const body = without(value, value.ExpirationTTL ? ['ExpirationTime'] : ['ExpirationTTL']);
+  if (value.ExpirationTTL) body.ExpirationTTL = apiDuration(value.ExpirationTTL);
   return JSON.stringify(body, (field, item: unknown) =>
     field === 'Datacenters' && Array.isArray(item)
       ? item.map((name: string) => name.trim()).filter(Boolean)

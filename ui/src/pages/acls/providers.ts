@@ -1,9 +1,11 @@
 // The form fields of each auth method type. Other keys of Config are edited as JSON.
+import { apiDuration, shortDuration } from '../../lib';
+
 export interface Setting {
   key: string;
   label: string;
   /** `list` has one item on each line. The default is one line of text. */
-  kind?: 'list' | 'secret' | 'multiline';
+  kind?: 'list' | 'secret' | 'multiline' | 'duration';
   hint?: string;
   required?: boolean;
   options?: string[];
@@ -21,6 +23,7 @@ export const REDIRECTS: Setting = {
 const SYNC: Setting = {
   key: 'SyncInterval',
   label: 'Sync interval',
+  kind: 'duration',
   hint: 'How often groups are read again. Default: 5m.',
 };
 const caCert = (key: string): Setting => ({
@@ -134,7 +137,8 @@ export function splitConfig(type: string, config: Config = {}) {
   for (const { key, kind } of settingsOf(type)) {
     const value = rest[key];
     if (kind === 'list' ? !Array.isArray(value) : typeof value !== 'string') continue;
-    fields[key] = [value].flat().join('\n');
+    const text = [value].flat().join('\n');
+    fields[key] = kind === 'duration' ? shortDuration(text) : text;
     delete rest[key];
   }
   return { fields, other: Object.keys(rest).length ? JSON.stringify(rest, null, 2) : '' };
@@ -154,7 +158,9 @@ export function joinConfig(
   if (config?.constructor !== Object) throw new Error('Other settings must be a JSON object.');
   for (const { key, kind } of settingsOf(type)) {
     const text = kind === 'secret' || kind === 'multiline' ? fields[key] : fields[key]?.trim();
-    if (text) config[key] = kind === 'list' ? text.split(/\s*\n\s*/) : text;
+    if (!text) continue;
+    if (kind === 'duration') config[key] = apiDuration(text);
+    else config[key] = kind === 'list' ? text.split(/\s*\n\s*/) : text;
   }
   return config;
 }

@@ -1,4 +1,14 @@
-import { Async, Card, RelativeTime, StatusBadge, Table, Tag, type Column } from '../../components';
+import { BellOff } from 'lucide-preact';
+import {
+  Async,
+  Card,
+  Empty,
+  RelativeTime,
+  StatusBadge,
+  Table,
+  Tag,
+  type Column,
+} from '../../components';
 import { formatCount, hasFeature, href, useAgent, usePolled } from '../../lib';
 
 export interface Alert {
@@ -45,6 +55,12 @@ export const ALERT_COLUMNS: Column<Alert>[] = [
   { header: 'Rule', optional: true, cell: (a) => a.Rule },
   { header: 'Started', cell: (a) => <RelativeTime time={a.StartsAt} /> },
 ];
+
+export const NO_ALERTS = (
+  <Empty icon={BellOff} title="No firing alerts">
+    An alert appears here while the condition of a rule holds.
+  </Empty>
+);
 
 /** The most urgent alerts, or a single line if there are none to show. */
 export function FiringAlerts() {

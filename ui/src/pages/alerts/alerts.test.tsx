@@ -60,7 +60,9 @@ describe('alerts on the overview', () => {
 describe('alerts page', () => {
   it.each([[[]], [null]])('accepts %j, and hides forbidden destinations', async (none) => {
     show({ '/v1/alert*': none, '/v1/alert/destinations': DENIED });
-    await expect.poll(() => screen.queryAllByText(/^No .* to show/)).toHaveLength(4);
+    await expect
+      .poll(() => screen.queryAllByText(/^No (\w+ alerts|silences|rules)$/))
+      .toHaveLength(4);
     await expect.poll(() => screen.queryByText('Destinations')).toBeNull();
   });
 
@@ -68,8 +70,8 @@ describe('alerts page', () => {
     show({
       '/v1/alerts': [alert('old', { Status: 'resolved' }), ...MANY],
       '/v1/alert/rules': [
-        { Name: 'full', Type: 'quota', Threshold: 90, Disabled: true, ModifyIndex: 0 },
-        { Name: 'odd', Type: 'anomaly', Threshold: 2 },
+        { Name: 'full', Type: 'quota', Threshold: 90, For: '0s', Disabled: true, ModifyIndex: 0 },
+        { Name: 'odd', Type: 'anomaly', Threshold: 2, For: '0s' },
       ],
       '/v1/alert/destinations': [
         { Name: 'chat', Pending: 2, Error: '<b>500</b>' },
@@ -105,7 +107,7 @@ describe('alerts page', () => {
 
     mockApi({ 'DELETE /v1/alert/silence/a': true, '/v1/alert/silences': [] });
     await user.click(await button('Remove'));
-    await screen.findByText('No silences to show.');
+    await screen.findByText('No silences');
     expect(screen.queryByRole('dialog')).toBeNull();
   });
 });

@@ -1,47 +1,24 @@
+import { History, VolumeX } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import {
   Button,
   Confirm,
+  Empty,
   List,
   Notice,
   PageHeader,
   RelativeTime,
   Select,
-  StatusBadge,
-  Tag,
   TextField,
   type Column,
 } from '../../components';
-import { api, apiPath, formatCount, usePolled } from '../../lib';
-import { ALERT_COLUMNS, byUrgency, POLL_MS, type Alert } from './Firing';
+import { api, apiDuration, apiPath, usePolled } from '../../lib';
+import { Destinations, type Destination } from './Destinations';
+import { ALERT_COLUMNS, byUrgency, NO_ALERTS, POLL_MS, type Alert } from './Firing';
+import { Rules } from './Rules';
+import { patternNeed } from './service';
 
 type Silence = Record<'Name' | 'Rule' | 'Service' | 'Comment' | 'EndsAt', string>;
-type Destination = Record<'Name' | 'Type' | 'Host' | 'Error', string> & {
-  Pending: number;
-  Owners?: string[];
-};
-type Rule = Record<'Name' | 'Type' | 'Service' | 'For' | 'Severity' | 'Description', string> & {
-  Threshold: number;
-  Disabled: boolean;
-  ModifyIndex: number;
-};
-
-const UNITS: Record<string, string> = {
-  'healthy-percent': '%',
-  flapping: ' failures in 10 min',
-  'replica-lag': ' replica(s)',
-  'replication-lag': ' s',
-  'certificate-expiry': ' d',
-  quota: '%',
-  destination: ' failed attempts',
-};
-
-/** The meanings of the thresholds 1 and 2, for types whose threshold is not a quantity. */
-const LEVELS: Record<string, string[]> = {
-  anomaly: ['All', 'Critical only'],
-  remediation: ['All', 'Failures and approvals'],
-};
-const WITHOUT_ALERTS = ['action', 'grpc', 'prometheus'];
 
 const ENDED: Column<Alert> = { header: 'Resolved', cell: (a) => <RelativeTime time={a.EndsAt} /> };
 
@@ -52,48 +29,29 @@ const SILENCE_COLUMNS: Column<Silence>[] = [
   { header: 'Ends', cell: (s) => <RelativeTime time={s.EndsAt} /> },
 ];
 
-const RULE_COLUMNS: Column<Rule>[] = [
-  {
-    header: 'Name',
-    width: '36%',
-    cell: (r) => (
-      <>
-        {r.Name} {r.ModifyIndex === 0 && <Tag>Built in</Tag>}
-        <div class="muted small">{r.Description}</div>
-      </>
-    ),
-  },
-  { header: 'Type', cell: (r) => r.Type },
-  { header: 'Service', cell: (r) => r.Service || 'All' },
-  {
-    header: 'Threshold',
-    cell: (r) => LEVELS[r.Type]?.[r.Threshold - 1] ?? `${r.Threshold}${UNITS[r.Type] ?? ''}`,
-  },
-  { header: 'For', cell: (r) => <span class="nowrap">{r.For}</span> },
-  {
-    header: 'Severity',
-    cell: (r) => (r.Disabled ? 'Disabled' : <StatusBadge status={r.Severity} />),
-  },
-];
+const NO_RESOLVED = (
+  <Empty icon={History} title="No resolved alerts">
+    A resolved alert stays here for a day.
+  </Empty>
+);
+const NO_SILENCES = (
+  <Empty icon={VolumeX} title="No silences">
+    Silence a firing alert above, or plan ahead with <code>konsulctl alert silence write</code>.
+  </Empty>
+);
 
-const DESTINATION_COLUMNS: Column<Destination>[] = [
-  { header: 'Name', cell: (d) => d.Name },
-  { header: 'Type', cell: (d) => d.Type },
-  { header: 'Host', cell: (d) => d.Host },
-  {
-    header: 'Owners',
-    cell: (d) => !WITHOUT_ALERTS.includes(d.Type) && (d.Owners?.join(', ') || 'All'),
-  },
-  {
-    header: 'Pending',
-    align: 'right',
-    cell: (d) => (WITHOUT_ALERTS.includes(d.Type) ? 'Gets no alerts' : formatCount(d.Pending)),
-  },
-];
-
-function action<T>(text: string, name: (row: T) => string, run: (row: T) => void): Column<T> {
+function action<T extends { Service: string; Namespace?: string }>(
+  text: string,
+  name: (row: T) => string,
+  run: (row: T) => void,
+): Column<T> {
   const cell = (row: T) => (
-    <Button small label={`${text} ${name(row)}`} onClick={() => run(row)}>
+    <Button
+      small
+      needs={patternNeed(row.Service, row.Namespace || undefined)}
+      label={`${text} ${name(row)}`}
+      onClick={() => run(row)}
+    >
       {text}
     </Button>
   );
@@ -111,7 +69,8 @@ function SilenceDialog({ alert, onClose }: { alert: Alert; onClose: () => void }
   const [Duration, setDuration] = useState('2h');
   const [Comment, setComment] = useState('');
   const path = apiPath(silencePath(name), { ns: Namespace });
-  const save = () => api.put(path, { json: { Rule, Service, Comment, Duration } });
+  const save = () =>
+    api.put(path, { json: { Rule, Service, Comment, Duration: apiDuration(Duration) } });
   return (
     <Confirm
       title="Silence alert"
@@ -126,7 +85,7 @@ function SilenceDialog({ alert, onClose }: { alert: Alert; onClose: () => void }
         </p>
         <Select
           label="Duration"
-          options={['30m', '2h', '8h', '24h', '168h']}
+          options={['30m', '2h', '8h', '1d', '7d']}
           value={Duration}
           onChange={setDuration}
         />
@@ -139,7 +98,6 @@ function SilenceDialog({ alert, onClose }: { alert: Alert; onClose: () => void }
 export default function Alerts() {
   const alerts = usePolled<Alert[]>('/v1/alerts?all', POLL_MS);
   const silences = usePolled<Silence[]>('/v1/alert/silences', POLL_MS);
-  const rules = usePolled<Rule[]>('/v1/alert/rules', POLL_MS);
   const destinations = usePolled<Destination[]>('/v1/alert/destinations', POLL_MS);
   const [silencing, setSilencing] = useState<Alert>();
   const [removing, setRemoving] = useState<Silence>();
@@ -171,21 +129,27 @@ export default function Alerts() {
         ))}
       <List
         title="Firing alerts"
+        empty={NO_ALERTS}
         of={only('firing', byUrgency)}
         rowKey={key}
         columns={[...ALERT_COLUMNS, silence]}
       />
       <List
         title="Resolved alerts"
+        empty={NO_RESOLVED}
         of={resolved}
         rowKey={key}
         columns={[...ALERT_COLUMNS, ENDED]}
       />
-      <List title="Silences" of={silences} rowKey={key} columns={[...SILENCE_COLUMNS, remove]} />
-      <List title="Rules" of={rules} rowKey={key} columns={RULE_COLUMNS} />
-      {!destinations.error?.forbidden && (
-        <List title="Destinations" of={destinations} rowKey={key} columns={DESTINATION_COLUMNS} />
-      )}
+      <List
+        title="Silences"
+        of={silences}
+        empty={NO_SILENCES}
+        rowKey={key}
+        columns={[...SILENCE_COLUMNS, remove]}
+      />
+      <Rules />
+      <Destinations of={destinations} />
       {silencing && <SilenceDialog alert={silencing} onClose={close} />}
       {removing && (
         <Confirm

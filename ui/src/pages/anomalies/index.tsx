@@ -1,5 +1,7 @@
+import { Radar } from 'lucide-preact';
 import {
   Async,
+  Empty,
   LinkButton,
   List,
   NotFound,
@@ -14,6 +16,7 @@ import {
   apiPath,
   hasFeature,
   href,
+  shortDuration,
   usePolled,
   useQueryParam,
   useRoute,
@@ -45,7 +48,7 @@ const COLUMNS: Column<Anomaly>[] = [
 const WATCH_COLUMNS: Column<Watch>[] = [
   { header: 'Name', cell: (w) => w.Name },
   { header: 'Service', cell: (w) => w.Service },
-  { header: 'Interval', cell: (w) => w.Interval },
+  { header: 'Interval', cell: (w) => shortDuration(w.Interval ?? '') },
   { header: 'Query', cell: (w) => (w.Query ? <code>{w.Query}</code> : 'Built-in metrics') },
   {
     header: 'Error',
@@ -68,6 +71,11 @@ const byUrgency = (a: Anomaly, b: Anomaly) =>
 const AnomalyList = ({ of }: { of: Resource<Anomaly[]> }) => (
   <List
     title="Open and past anomalies"
+    empty={
+      <Empty icon={Radar} title="No anomalies">
+        An unusual value appears here once its series has learned a baseline.
+      </Empty>
+    }
     of={of}
     select={(rows) => [...rows].sort(byUrgency)}
     columns={COLUMNS}
@@ -123,6 +131,11 @@ export default function Anomalies() {
             <AnomalyList of={anomalies} />
             <List
               title="Watches"
+              empty={
+                <Empty icon={Radar} title="No watches">
+                  Add one with <code>konsulctl anomaly watch write</code>.
+                </Empty>
+              }
               of={watches}
               select={(rows) => [...rows].sort((a, b) => Number(!a.Error) - Number(!b.Error))}
               columns={WATCH_COLUMNS}

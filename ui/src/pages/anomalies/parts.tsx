@@ -1,4 +1,4 @@
-import { Radar } from 'lucide-preact';
+import { Activity, Radar } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import {
@@ -17,6 +17,7 @@ import {
 import {
   api,
   href,
+  need,
   useAction,
   useDc,
   useFetch,
@@ -49,13 +50,19 @@ export function Watched(props: { children: (watches: Resource<Watch[]>) => Compo
   if (watches.data?.length || watches.filtered || series.data?.length)
     return <>{props.children(watches)}</>;
   const button = (
-    <Button variant="primary" busy={create.busy} onClick={() => create.run()}>
+    <Button
+      variant="primary"
+      needs={need('service:write')}
+      busy={create.busy}
+      onClick={() => create.run()}
+    >
       Watch all services
     </Button>
   );
   const empty = (
     <Empty icon={Radar} title="No services are watched" action={button}>
-      A watch samples healthy instances, check latency, lookups and key changes every minute.
+      A watch samples healthy instances, check latency, lookups and key changes every minute. To
+      watch one service, use <code>konsulctl anomaly watch write</code>.
     </Empty>
   );
   return (
@@ -92,7 +99,12 @@ export function SeriesList({ section, omit }: { section: string; omit?: string[]
   return (
     <List
       title="Series"
-      description={series.data?.length === 0 && 'A series appears with its first sample.'}
+      empty={
+        <Empty icon={Activity} title="No series">
+          A series appears with its first sample.
+        </Empty>
+      }
+      searching={q !== ''}
       actions={<SearchInput label="Search series" value={q} onChange={setQ} />}
       of={series}
       select={(rows) => rows.filter(matches)}
@@ -103,7 +115,9 @@ export function SeriesList({ section, omit }: { section: string; omit?: string[]
 }
 
 export const NO_SAMPLES = (
-  <Empty title="No samples">No watch has sampled this service and metric.</Empty>
+  <Empty icon={Activity} title="No samples">
+    No watch has sampled this service and metric.
+  </Empty>
 );
 
 export function Charts({ name, charts }: { name: string; charts: ChartData[] }) {

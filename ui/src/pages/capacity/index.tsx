@@ -12,6 +12,7 @@ import {
   apiPath,
   formatCount,
   href,
+  shortDuration,
   useDebounced,
   usePolled,
   useQueryParam,
@@ -75,7 +76,10 @@ function Forecast({ service }: { service: string }) {
       <FilterBar>
         <Select
           label="Horizon"
-          options={[...new Set(['1h', '6h', '24h', '168h', horizon])]}
+          options={[...new Set(['1h', '6h', '24h', '168h', horizon])].map((value) => ({
+            value,
+            label: shortDuration(value),
+          }))}
           value={horizon}
           onChange={setHorizon}
         />

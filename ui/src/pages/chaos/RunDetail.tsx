@@ -1,4 +1,4 @@
-import { SearchX } from 'lucide-preact';
+import { FlaskConical, SearchX } from 'lucide-preact';
 import {
   Async,
   Card,
@@ -122,7 +122,9 @@ function Result({ run }: { run: Run }) {
             {effects.length ? (
               <Table label="Faults" columns={EFFECTS} rows={effects} rowKey={(e) => e.fault} />
             ) : (
-              <Empty title="No faults were injected" />
+              <Empty icon={FlaskConical} title="No faults were injected">
+                The experiment has none, or ended before its first one.
+              </Empty>
             )}
           </Card>
           <Invariants run={run} />

@@ -17,10 +17,10 @@ import {
   toast,
   type Column,
 } from '../../components';
-import { api, apiPath, href, navigate, useAction } from '../../lib';
+import { api, apiPath, href, navigate, useAction, useDenial, type Needs } from '../../lib';
 import { nameText } from '../mesh/name';
 import { useEntryDraft } from './draft';
-import { entryHref, entryPath, isMet, KINDS, toText, type Condition } from './model';
+import { entryHref, entryNeeds, entryPath, isMet, KINDS, toText, type Condition } from './model';
 
 interface Props {
   kind: string;
@@ -79,9 +79,10 @@ function DeleteDialog({
   );
 }
 
-function EntryForm({ edit }: { edit: ReturnType<typeof useEntryDraft> }) {
+function EntryForm({ edit, needs }: { edit: ReturnType<typeof useEntryDraft>; needs: Needs }) {
   const { stored, draft, conflict, revealed } = edit;
   const save = useAction(edit.save);
+  const denial = useDenial(needs);
   return (
     <div class="stack">
       {stored === null && !draft?.base && (
@@ -102,8 +103,9 @@ function EntryForm({ edit }: { edit: ReturnType<typeof useEntryDraft> }) {
         diagnostics={draft?.problems}
         readOnly={save.busy}
         onChange={edit.change}
-        onSave={save.run}
+        onSave={() => denial ?? save.run()}
       />
+      {denial && <Notice title="Read-only.">{denial}</Notice>}
       <Failure title="Not saved." error={save.error} />
       <div class="actions">
         {edit.reveal && (
@@ -112,7 +114,12 @@ function EntryForm({ edit }: { edit: ReturnType<typeof useEntryDraft> }) {
           </Button>
         )}
         {draft && <Button onClick={() => (save.reset(), edit.discard())}>Discard changes</Button>}
-        <Button variant="primary" busy={save.busy} disabled={!!stored && !draft} onClick={save.run}>
+        <Button
+          variant="primary"
+          busy={save.busy}
+          disabled={!!denial || (!!stored && !draft)}
+          onClick={save.run}
+        >
           Save
         </Button>
       </div>
@@ -144,6 +151,7 @@ export function EntryPage({ kind, name, ns }: Props) {
   const { stored } = edit;
   const [deleting, setDeleting] = useState<number>();
   const conditions = stored?.Status?.Conditions;
+  const needs = entryNeeds(kind, name);
   const editable = stored !== undefined || edit.draft;
   return (
     <>
@@ -154,7 +162,7 @@ export function EntryPage({ kind, name, ns }: Props) {
         description={KINDS.get(kind)?.[0]}
         actions={
           stored && (
-            <Button icon={Trash2} onClick={() => setDeleting(stored.ModifyIndex)}>
+            <Button icon={Trash2} needs={needs} onClick={() => setDeleting(stored.ModifyIndex)}>
               Delete
             </Button>
           )
@@ -171,7 +179,9 @@ export function EntryPage({ kind, name, ns }: Props) {
         </Card>
       )}
       <Card>
-        <Async resource={{ ...edit.live, data: editable }}>{() => <EntryForm edit={edit} />}</Async>
+        <Async resource={{ ...edit.live, data: editable }}>
+          {() => <EntryForm edit={edit} needs={needs} />}
+        </Async>
       </Card>
       {deleting !== undefined && (
         <DeleteDialog

@@ -4,11 +4,11 @@ import {
   Button,
   Card,
   Confirm,
-  Empty,
   FilterBar,
+  NoMatch,
   NotFound,
-  PageHeader,
   PagedTable,
+  PageHeader,
   SearchInput,
   Select,
   StatusBadge,
@@ -19,7 +19,7 @@ import { DEFAULT_NS, navigate, useLive, useNs, useQueryParam, useRoute } from '.
 import { nameText } from '../mesh/name';
 import { NoneVisible } from '../services/parts';
 import { EntryPage } from './EntryPage';
-import { entryHref, isMet, KINDS, type Entry } from './model';
+import { entryHref, entryNeeds, isMet, KINDS, type Entry } from './model';
 
 function status({ Status }: Entry) {
   if (!Status?.Conditions?.length) return null;
@@ -57,6 +57,7 @@ function CreateDialog({ initial, onClose }: { initial: string; onClose: () => vo
       title="Create config entry"
       confirmLabel="Continue"
       destructive={false}
+      needs={fixed || name.trim() ? entryNeeds(kind, fixed ?? name.trim()) : []}
       disabled={!fixed && !name.trim()}
       onConfirm={() => navigate(entryHref(kind, fixed ?? name.trim(), ns))}
       onClose={onClose}
@@ -84,9 +85,9 @@ function EntryList() {
   const kinds = [{ value: '', label: 'All kinds' }, ...KINDS.keys()];
   const empty =
     q || kind ? (
-      <Empty title="No matching config entries" />
+      <NoMatch noun="config entries" />
     ) : (
-      <NoneVisible icon={FileCog} noun="config entries" />
+      <NoneVisible icon={FileCog} noun="config entries" command="config write" />
     );
   return (
     <>

@@ -1,4 +1,4 @@
-import { api, apiPath, href } from '../../lib';
+import { api, apiPath, href, need, type Needs } from '../../lib';
 
 export interface Condition {
   Type: string;
@@ -94,6 +94,13 @@ export const KINDS = new Map<string, [about: string, starter: Partial<Entry>]>(
     ],
   }),
 );
+
+/** The permission to write an entry. The agent alone decides for other kinds and for wildcards. */
+export function entryNeeds(kind: string, name: string): Needs {
+  if (!KINDS.has(kind) || name === '*') return [];
+  if (kind === 'service-intentions') return need('intention:write', name);
+  return /^(service-|catalog-entry$)/.test(kind) ? need('service:write', name) : need('mesh:write');
+}
 
 export const entryPath = (kind: string, name: string, ns?: string) =>
   apiPath(`/v1/config/${encodeURIComponent(kind)}/${encodeURIComponent(name)}`, { ns });

@@ -1,3 +1,4 @@
+import { Radio } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import {
   Async,
@@ -6,6 +7,7 @@ import {
   Checkbox,
   CodeBlock,
   Confirm,
+  Empty,
   FilterBar,
   KeyValues,
   List,
@@ -18,7 +20,7 @@ import {
   type Column,
 } from '../../components';
 import { apiPath, href, useFetch, usePolled, useQueryParam } from '../../lib';
-import { BASE, createWith, Header, nameOf, pathOf, POLL_MS, save, type Stored } from './shared';
+import { BASE, Header, nameOf, pathOf, POLL_MS, save, typeNeed, type Stored } from './shared';
 
 interface Device extends Stored {
   Type: string;
@@ -74,7 +76,13 @@ export function Devices() {
       <List
         key={path + q}
         title="Devices"
-        hint={createWith('device')}
+        empty={
+          <Empty icon={Radio} title="No devices">
+            Define a type with <code>konsulctl device type write</code>, and add a device with{' '}
+            <code>konsulctl device write</code>.
+          </Empty>
+        }
+        searching={!!(q || node.value || type.value)}
         of={devices}
         select={(rows) => rows.filter((d) => d.Name.toLowerCase().includes(q.toLowerCase()))}
         columns={COLUMNS}
@@ -88,7 +96,7 @@ export function Devices() {
 function exact(key: string, value: unknown) {
   const rounded = typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER;
   if (rounded || (typeof value === 'string' && /^(Flags|seed) \d{16,}$/.test(`${key} ${value}`)))
-    throw new Error(`"${key}" is too large to save exactly. Use konsulctl device set.`);
+    throw new Error(`"${key}" is too large to save exactly. Use konsulctl device write.`);
   return value;
 }
 
@@ -126,7 +134,13 @@ export function DevicePage({ name }: { name: string }) {
         title={name}
         crumbs={[{ label: 'Devices', href: href(['edge', 'devices']) }]}
         badge={device.data && badge(device.data)}
-        actions={device.data && <Button onClick={() => edit(device.data)}>Edit</Button>}
+        actions={
+          device.data && (
+            <Button needs={typeNeed(device.data.Type)} onClick={() => edit(device.data)}>
+              Edit
+            </Button>
+          )
+        }
       />
       <Async resource={device} requires="service:read">
         {({ Type, Meta, Desired, Status }) => (

@@ -32,7 +32,7 @@ it('pages, searches and filters 5,000 devices', async () => {
   await screen.findByText('shop.s4999');
   mockApi({ '/v1/edge/devices': [] });
   await user.selectOptions(screen.getByLabelText('Filter by type'), 'sensor');
-  await screen.findByText('konsulctl device set');
+  await screen.findByText('No matching devices');
   expect(`${requests.at(-1)!.query}`).toBe('node=shop&type=sensor');
 });
 

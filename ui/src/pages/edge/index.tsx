@@ -1,22 +1,11 @@
+import { Rocket } from 'lucide-preact';
 import { useState } from 'preact/hooks';
-import {
-  Button,
-  Confirm,
-  List,
-  NotFound,
-  RelativeTime,
-  StatusBadge,
-  type Column,
-} from '../../components';
-import { formatBytes, formatCount, href, kvHref, usePolled, useRoute } from '../../lib';
+import { Button, Confirm, Empty, List, NotFound, StatusBadge, type Column } from '../../components';
+import { formatCount, usePolled, useRoute } from '../../lib';
 import { DevicePage, Devices } from './Devices';
-import { BASE, createWith, Header, nameOf, POLL_MS, save, type Stored } from './shared';
+import { Nodes } from './Nodes';
+import { BASE, devicesBy, Header, nameOf, POLL_MS, save, typeNeed, type Stored } from './shared';
 
-interface EdgeNode extends Stored {
-  Status: { Online: boolean } & Record<'LastContact' | 'Error', string> &
-    Record<'PendingWrites' | 'QueuedBytes', number>;
-}
-type Conflict = { ID: number } & Record<'Key' | 'Node' | 'Time' | 'Reason', string>;
 interface Rollout extends Stored {
   Version: string;
   Waves: string[];
@@ -28,71 +17,13 @@ interface Rollout extends Stored {
 }
 
 const TONES = { running: 'info', paused: 'warning', halted: 'critical', finished: 'passing' };
-const devicesBy = (filter: string) => (row: Stored) => (
-  <a href={href(['edge', 'devices'], { [filter]: row.Name })}>{row.Name}</a>
-);
-
-const NODE_COLUMNS: Column<EdgeNode>[] = [
-  { header: 'Name', width: '18%', cell: devicesBy('node') },
-  {
-    header: 'Status',
-    width: '12%',
-    cell: ({ Status: { Online } }) => (
-      <StatusBadge status={Online ? 'passing' : 'critical'}>
-        {Online ? 'Online' : 'Offline'}
-      </StatusBadge>
-    ),
-  },
-  { header: 'Last contact', cell: (n) => <RelativeTime time={n.Status.LastContact} /> },
-  { header: 'Pending writes', cell: (n) => formatCount(n.Status.PendingWrites) },
-  { header: 'MQTT queue', cell: (n) => formatBytes(n.Status.QueuedBytes) },
-  { header: 'Error', cell: (n) => n.Status.Error },
-];
-
-const CONFLICT_COLUMNS: Column<Conflict>[] = [
-  { header: 'Key', cell: (c) => <a href={kvHref(c.Key)}>{c.Key}</a> },
-  { header: 'Written on', cell: (c) => c.Node || 'The cluster' },
-  { header: 'Reason', cell: (c) => c.Reason },
-  { header: 'Time', cell: (c) => <RelativeTime time={c.Time} /> },
-];
-
-function Nodes() {
-  const nodes = usePolled<EdgeNode[]>(`${BASE}/nodes`, POLL_MS);
-  // Each conflict carries up to 64 KiB of its value.
-  const conflicts = usePolled<Conflict[]>(`${BASE}/conflicts`, 60_000);
-  return (
-    <>
-      <Header tab="Nodes" />
-      <List
-        title="Edge nodes"
-        hint={createWith('edge')}
-        of={nodes}
-        columns={NODE_COLUMNS}
-        rowKey={nameOf}
-      />
-      <List
-        title="Conflicts"
-        description={
-          <>
-            Discarded writes. <code>konsulctl edge conflicts -format=json</code> prints their
-            values.
-          </>
-        }
-        of={conflicts}
-        select={(rows) => [...rows].reverse()}
-        columns={CONFLICT_COLUMNS}
-        rowKey={(c) => c.ID}
-      />
-    </>
-  );
-}
 
 function Rollouts() {
   const rollouts = usePolled<Rollout[]>(`${BASE}/rollouts`, POLL_MS);
   const [chosen, choose] = useState<Rollout>();
   const verb = (r: Rollout) => (r.Paused ? 'Resume' : 'Pause');
   const toggle = (r: Rollout) => (
-    <Button small label={`${verb(r)} ${r.Name}`} onClick={() => choose(r)}>
+    <Button small needs={typeNeed(r.Name)} label={`${verb(r)} ${r.Name}`} onClick={() => choose(r)}>
       {verb(r)}
     </Button>
   );
@@ -117,10 +48,14 @@ function Rollouts() {
         title="Rollouts"
         description={
           <>
-            Restart a halted rollout with <code>konsulctl rollout set -retry</code>.
+            Restart a halted rollout with <code>konsulctl device rollout write -retry</code>.
           </>
         }
-        hint={createWith('rollout')}
+        empty={
+          <Empty icon={Rocket} title="No rollouts">
+            Release firmware to a device type with <code>konsulctl device rollout write</code>.
+          </Empty>
+        }
         of={rollouts}
         columns={columns}
         rowKey={nameOf}

@@ -1,5 +1,5 @@
 import { PageHeader, Tabs } from '../../components';
-import { api, apiPath, href } from '../../lib';
+import { api, apiPath, href, need } from '../../lib';
 
 export const BASE = '/v1/edge';
 export const POLL_MS = 5000;
@@ -19,10 +19,11 @@ export async function save<T extends Stored>(kind: string, row: T) {
     throw new Error(`The ${kind} has changed, so nothing was saved. Cancel and try again.`);
 }
 
-export const createWith = (command: string) => (
-  <>
-    Create one with <code>konsulctl {command} set</code>.
-  </>
+/** The permission to change the devices and the rollout of a type. */
+export const typeNeed = (type: string) => need('service:write', `device-${type}`);
+
+export const devicesBy = (filter: string) => (row: Stored) => (
+  <a href={href(['edge', 'devices'], { [filter]: row.Name })}>{row.Name}</a>
 );
 
 export function Header({ tab }: { tab: string }) {

@@ -9,7 +9,7 @@ import {
   TextField,
   toast,
 } from '../../components';
-import { api, apiPath, fromBase64, useAction, useDc } from '../../lib';
+import { api, apiPath, fromBase64, need, useAction, useDc, useDenial } from '../../lib';
 import { ENCODINGS } from './EventDialog';
 
 export const BLANK = { name: '', payload: '', encoding: 'text', node: '', service: '', tag: '' };
@@ -42,6 +42,7 @@ export function FireDialog({ draft, onChange, onFired, onClose }: Props) {
   const dc = useDc();
   const [submitted, setSubmitted] = useState(false);
   const problems = problemsOf(draft);
+  const denial = useDenial(draft.name.trim() ? need('event:write', draft.name.trim()) : []);
   const fire = useAction(async () => {
     const { payload, encoding, node, service, tag } = draft;
     const name = draft.name.trim();
@@ -52,7 +53,7 @@ export function FireDialog({ draft, onChange, onFired, onClose }: Props) {
   });
   function submit() {
     setSubmitted(true);
-    if (Object.keys(problems).length === 0) void fire.run();
+    if (Object.keys(problems).length === 0 && !denial) void fire.run();
   }
   const set = (name: keyof Draft) => (value: string) => onChange({ ...draft, [name]: value });
   const field = (name: keyof Draft) => ({
@@ -82,10 +83,11 @@ export function FireDialog({ draft, onChange, onFired, onClose }: Props) {
             Filters are regular expressions. Without any, all nodes receive the event.
           </p>
         </div>
+        {denial && <Notice tone="warning">{denial}</Notice>}
         {fire.error && <Notice tone="critical">{fire.error}</Notice>}
         <div class="actions">
           <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" variant="primary" busy={fire.busy}>
+          <Button type="submit" variant="primary" busy={fire.busy} disabled={!!denial}>
             Fire event
           </Button>
         </div>

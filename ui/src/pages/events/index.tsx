@@ -91,7 +91,11 @@ export default function Events() {
       The filter matches the whole name, including case.
     </Empty>
   ) : (
-    <Empty icon={Radio} title="No events">
+    <Empty
+      icon={Radio}
+      title="No events"
+      action={<Button onClick={() => setFiring(true)}>Fire the first event</Button>}
+    >
       Events appear here as they are fired, for example with <code>konsulctl event</code>.
       {ACLsEnabled && (
         <>
@@ -132,7 +136,7 @@ export default function Events() {
         />
       </FilterBar>
       <Card flush>
-        <Async resource={events} empty={empty} requires="event:read">
+        <Async resource={events} empty={empty} noun={!name && 'events'} requires="event:read">
           {(rows) => <Table label="Events" columns={columns} rows={rows} rowKey={(e) => e.ID} />}
         </Async>
         <Pager paged={events} />

@@ -1,4 +1,4 @@
-import { Download } from 'lucide-preact';
+import { CircleCheck, Download, EyeOff } from 'lucide-preact';
 import { useEffect, useRef } from 'preact/hooks';
 import {
   Async,
@@ -100,7 +100,7 @@ export function Conflicts({ count }: { count: number }) {
     </Button>
   );
   const hidden = (
-    <Empty title="No entries that you may read">
+    <Empty icon={EyeOff} title="No entries that you may read">
       Listing a conflict requires read access to its key or object.
     </Empty>
   );
@@ -111,7 +111,11 @@ export function Conflicts({ count }: { count: number }) {
       actions={actions}
       flush
     >
-      {count === 0 && <p class="muted federation-none">No conflicts or lost writes.</p>}
+      {count === 0 && (
+        <Empty icon={CircleCheck} title="No conflicts or lost writes">
+          A write that another datacenter overrules appears here.
+        </Empty>
+      )}
       <Async resource={list} empty={hidden} requires="operator:read">
         {(rows) => (
           <Table

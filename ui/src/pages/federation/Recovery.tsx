@@ -1,4 +1,5 @@
-import { Card, Notice, Stat, type Tone } from '../../components';
+import { LifeBuoy } from 'lucide-preact';
+import { Card, Empty, Notice, Stat, type Tone } from '../../components';
 import { apiPath, useDc, usePolled } from '../../lib';
 import { POLL_MS, type DrStatus, type Role, type Stream } from './model';
 import { lagOf, stateOf } from './Streams';
@@ -85,10 +86,10 @@ export function Recovery({ pair, streams }: { pair: Role; streams: Stream[] }) {
 
 export function NoRecovery() {
   return (
-    <Card title="Disaster recovery">
-      <p class="muted">
-        {useDc()} is not part of a DR pair. Create one with <code>konsulctl dr setup</code>.
-      </p>
+    <Card title="Disaster recovery" flush>
+      <Empty icon={LifeBuoy} title={`${useDc()} is not part of a DR pair`}>
+        Create one with <code>konsulctl dr setup</code>.
+      </Empty>
     </Card>
   );
 }

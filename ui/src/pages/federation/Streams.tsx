@@ -1,6 +1,8 @@
+import { FolderTree, Globe } from 'lucide-preact';
 import {
   Async,
   Card,
+  Empty,
   Pager,
   RelativeTime,
   StatusBadge,
@@ -97,9 +99,9 @@ export function Streams({ streams }: { streams: Stream[] }) {
           rowKey={(s) => `${s.Source} ${s.Stream}`}
         />
       ) : (
-        <p class="muted federation-none">
-          No incoming streams. Select another datacenter to see what it receives from {dc}.
-        </p>
+        <Empty icon={Globe} title="No incoming streams">
+          Select another datacenter to see what it receives from {dc}.
+        </Empty>
       )}
       <Pager paged={paged} label="Stream pages" />
     </Card>
@@ -123,9 +125,9 @@ export function Rules() {
   const rules = usePolled<Rule[]>('/v1/operator/replication/kv', 10_000);
   const paged = useLocalPages(rules.data ?? []);
   const empty = (
-    <p class="muted federation-none">
-      No replicated prefixes. Add one with <code>konsulctl replication kv add</code>.
-    </p>
+    <Empty icon={FolderTree} title="No replicated prefixes">
+      Add one with <code>konsulctl replication kv write</code>.
+    </Empty>
   );
   return (
     <Card title="Replicated KV prefixes" flush>

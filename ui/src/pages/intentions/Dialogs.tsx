@@ -3,7 +3,7 @@ import { CodeBlock, Confirm, Segmented, TextField, toast } from '../../component
 import { api, apiPath, useDebounced, useNs, usePaged } from '../../lib';
 import { nameText, type MeshName } from '../mesh/name';
 import type { Service } from '../services/model';
-import { actionText, endsOf, exactPath, jwtText, nameOf, type Intention } from './model';
+import { actionText, endsOf, exactPath, jwtText, nameOf, writeNeed, type Intention } from './model';
 import { NEW_PERMISSION, Permissions } from './Permissions';
 import { ProtocolOffer, useIsTcp } from './Protocol';
 
@@ -128,6 +128,7 @@ export function EditDialog({ intention, service = '', onClose }: DialogProps) {
       confirmLabel={conflict?.current ? 'Overwrite' : 'Save intention'}
       destructive={!!conflict?.current}
       disabled={tcp}
+      needs={to.name ? writeNeed(to) : []}
       onConfirm={save}
       onClose={onClose}
     >

@@ -1,5 +1,5 @@
 import { Button, Failure, Notice, toast } from '../../components';
-import { api, apiPath, useAction, useDebounced, useLive } from '../../lib';
+import { api, apiPath, need, useAction, useDebounced, useLive } from '../../lib';
 import { entryPath, writeEntry, type Entry } from '../config/model';
 import type { MeshName } from '../mesh/name';
 
@@ -33,7 +33,13 @@ export function ProtocolOffer({ name, ns }: MeshName) {
         connections if the service does not speak it.
         <div class="row intention-fix">
           {PROTOCOLS.map((protocol) => (
-            <Button key={protocol} small busy={set.busy} onClick={() => set.run(protocol)}>
+            <Button
+              key={protocol}
+              small
+              needs={need('service:write', name, ns || undefined)}
+              busy={set.busy}
+              onClick={() => set.run(protocol)}
+            >
               Set protocol to {protocol}
             </Button>
           ))}

@@ -7,10 +7,11 @@ import {
   Empty,
   FilterBar,
   LinkButton,
+  NoMatch,
   NotFound,
   Notice,
-  PageHeader,
   PagedTable,
+  PageHeader,
   SearchInput,
   Segmented,
   StatusBadge,
@@ -30,7 +31,15 @@ import {
 import { nameText, ServiceLink } from '../mesh/name';
 import { DeleteDialog, EditDialog } from './Dialogs';
 import { Explain } from './Explain';
-import { actionText, endsOf, explainHref, INTENTIONS, nameOf, type Intention } from './model';
+import {
+  actionText,
+  endsOf,
+  explainHref,
+  INTENTIONS,
+  nameOf,
+  writeNeed,
+  type Intention,
+} from './model';
 import './intentions.css';
 
 const ACTIONS = [
@@ -67,6 +76,7 @@ export function IntentionTable(props: {
   label: string;
   intentions: Resource<Intention[]>;
   empty: ComponentChildren;
+  noun?: string | false;
   open: Open;
 }) {
   const { intentions, open, ...rest } = props;
@@ -97,6 +107,7 @@ export function IntentionTable(props: {
             small
             variant="ghost"
             icon={Pencil}
+            needs={writeNeed(endsOf(row)[1])}
             label={`Edit ${nameOf(row)}`}
             onClick={() => open([EditDialog, row])}
           />
@@ -104,6 +115,7 @@ export function IntentionTable(props: {
             small
             variant="ghost"
             icon={Trash2}
+            needs={writeNeed(endsOf(row)[1])}
             label={`Delete ${nameOf(row)}`}
             onClick={() => open([DeleteDialog, row])}
           />
@@ -134,9 +146,13 @@ function List({ open }: { open: Open }) {
       ),
   );
   const empty = intentions.data?.length ? (
-    <Empty title="No matching intentions" />
+    <NoMatch noun="intentions" />
   ) : (
-    <Empty icon={ArrowRightLeft} title="No intentions">
+    <Empty
+      icon={ArrowRightLeft}
+      title="No intentions"
+      action={<Button onClick={() => open([EditDialog])}>Add the first intention</Button>}
+    >
       The default policy decides on every connection in the mesh.
     </Empty>
   );
@@ -152,6 +168,7 @@ function List({ open }: { open: Open }) {
           label="Intentions"
           intentions={{ ...intentions, data }}
           empty={empty}
+          noun={!intentions.data?.length && 'intentions'}
           open={open}
         />
       </Card>

@@ -1,4 +1,4 @@
-import { apiPath, currentNs, DEFAULT_NS, href, plural } from '../../lib';
+import { apiPath, currentNs, DEFAULT_NS, href, need, plural } from '../../lib';
 import { nameText, type MeshName } from '../mesh/name';
 
 export type Action = 'allow' | 'deny';
@@ -82,3 +82,7 @@ export const jwtText = (jwt?: Jwt) =>
 
 export const actionText = ({ Action, Permissions }: Intention) =>
   Action ?? plural(Permissions?.length ?? 0, 'HTTP permission');
+
+/** The permission to write the intentions of a destination. A wildcard needs it on every name. */
+export const writeNeed = ({ name, ns }: MeshName) =>
+  need('intention:write', name === '*' ? '' : name, ns === '*' ? undefined : ns || undefined);

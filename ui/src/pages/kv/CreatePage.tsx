@@ -9,7 +9,7 @@ import {
   TextField,
   toast,
 } from '../../components';
-import { kvHref, navigate, useAction, useLeaveGuard } from '../../lib';
+import { kvHref, navigate, need, useAction, useDenial, useLeaveGuard } from '../../lib';
 import { draftOf, useContent } from './draft';
 import { crumbsTo, nameError, showName } from './keys';
 import { Name } from './parts';
@@ -67,6 +67,7 @@ export function CreatePage({ folder }: { folder: string }) {
         onSave={(value) => create(key, value)}
         saveLabel="Create"
         canSave={name !== ''}
+        creating
       >
         <LinkButton href={kvHref(folder)}>Cancel</LinkButton>
       </ValueForm>
@@ -77,21 +78,22 @@ export function CreatePage({ folder }: { folder: string }) {
 export function CreateFolderDialog({ folder, onClose }: { folder: string; onClose: () => void }) {
   const [name, setName] = useState('');
   const key = folder + (name.endsWith('/') ? name : `${name}/`);
+  const denial = useDenial(name ? need('key:write', key) : []);
   const action = useAction(() => create(key, { bytes: new Uint8Array(), flags: '0' }));
   return (
     <Modal title="Create folder" onClose={onClose}>
-      <Form onSubmit={() => name && action.run()}>
+      <Form onSubmit={() => name && !denial && action.run()}>
         <TextField
           label="Folder name"
           mono
           value={name}
           onChange={setName}
-          error={action.error}
+          error={denial ?? action.error}
           hint={name ? <FullName name={key} /> : 'A folder is an empty key that ends in a slash.'}
         />
         <div class="actions">
           <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" variant="primary" busy={action.busy} disabled={!name}>
+          <Button type="submit" variant="primary" busy={action.busy} disabled={!name || !!denial}>
             Create
           </Button>
         </div>

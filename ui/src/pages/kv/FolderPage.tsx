@@ -1,5 +1,5 @@
 import { FolderOpen, FolderPlus, Plus, SlidersHorizontal, Trash2 } from 'lucide-preact';
-import { useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 import {
   Button,
   Card,
@@ -10,10 +10,9 @@ import {
   SearchInput,
   Tabs,
 } from '../../components';
-import { href, kvHref, navigate, useQueryParam } from '../../lib';
+import { href, kvHref, navigate, need, useQueryParam } from '../../lib';
 import { CreateFolderDialog } from './CreatePage';
 import { DeleteFolderDialog } from './DeleteDialogs';
-import { GitOps } from './GitOps';
 import { History } from './history/History';
 import { Rules } from './history/Rules';
 import { createHref, crumbsTo, parentOf, showName } from './keys';
@@ -62,11 +61,13 @@ export function FolderPage({ prefix }: { prefix: string }) {
   // A history rule's prefix need not be a folder.
   const [historyPrefix] = useQueryParam('prefix', prefix);
   const [dialog, setDialog] = useState<'create' | 'delete'>();
+  useLayoutEffect(() => {
+    if (tab === 'gitops') navigate(href(['gitops']), { replace: true });
+  }, [tab]);
   const close = () => setDialog(undefined);
   const parent = parentOf(prefix);
   const views = { history: 'History', rules: 'Retention rules', schemas: 'Schemas' };
-  // Owners belong to the namespace, not to a folder.
-  const tabs = Object.entries(prefix ? views : { ...views, gitops: 'GitOps' });
+  const tabs = Object.entries(views);
   const current = tabs.some(([id]) => id === tab) ? tab : 'keys';
   return (
     <>
@@ -76,7 +77,11 @@ export function FolderPage({ prefix }: { prefix: string }) {
         actions={
           <>
             {prefix && (
-              <Button icon={Trash2} onClick={() => setDialog('delete')}>
+              <Button
+                icon={Trash2}
+                needs={need('key:write-prefix', prefix)}
+                onClick={() => setDialog('delete')}
+              >
                 Delete folder
               </Button>
             )}
@@ -101,7 +106,6 @@ export function FolderPage({ prefix }: { prefix: string }) {
       {current === 'history' && <History scope={{ prefix: historyPrefix }} />}
       {current === 'rules' && <Rules prefix={prefix} />}
       {current === 'schemas' && <Schemas prefix={prefix} />}
-      {current === 'gitops' && <GitOps />}
       {dialog === 'create' && <CreateFolderDialog folder={prefix} onClose={close} />}
       {dialog === 'delete' && (
         <DeleteFolderDialog

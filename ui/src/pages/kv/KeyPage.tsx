@@ -14,7 +14,15 @@ import {
   Tabs,
   toast,
 } from '../../components';
-import { formatBytes, kvHref, navigate, openLogin, useLeaveGuard, useQueryParam } from '../../lib';
+import {
+  formatBytes,
+  kvHref,
+  navigate,
+  need,
+  openLogin,
+  useLeaveGuard,
+  useQueryParam,
+} from '../../lib';
 import { LockHolder } from '../sessions/LockHolder';
 import { Concealed } from './Concealed';
 import { ConflictDialog } from './ConflictDialog';
@@ -66,7 +74,12 @@ export function KeyPage({ name }: { name: string }) {
           <LinkButton icon={HistoryIcon} href={editHref(name, { tab: 'history' })}>
             Restore from history
           </LinkButton>
-          <Button variant="primary" icon={Plus} onClick={() => edit.change(edit.draft)}>
+          <Button
+            variant="primary"
+            icon={Plus}
+            needs={need('key:write', name)}
+            onClick={() => edit.change(edit.draft)}
+          >
             Create this key
           </Button>
         </>
@@ -143,7 +156,11 @@ export function KeyPage({ name }: { name: string }) {
         }
         actions={
           entry && (
-            <Button icon={Trash2} onClick={() => setDeleting(entry)}>
+            <Button
+              icon={Trash2}
+              needs={need('key:write', name)}
+              onClick={() => setDeleting(entry)}
+            >
               Delete key
             </Button>
           )

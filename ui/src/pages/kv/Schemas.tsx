@@ -67,12 +67,12 @@ export function Schemas({ prefix }: { prefix: string }) {
   const empty = (
     <Empty icon={FileCheck} title="No schemas">
       A JSON Schema refuses invalid values under a prefix. Add one with{' '}
-      <code>konsulctl kv schema set</code>.
+      <code>konsulctl kv schema write</code>.
     </Empty>
   );
   return (
     <Card flush>
-      <Async resource={{ ...all, data }} empty={empty} requires="key:read">
+      <Async resource={{ ...all, data }} empty={empty} noun="schemas" requires="key:read">
         {() => (
           <Table label="Schemas" columns={columns} rows={paged.rows} rowKey={(r) => r.Prefix} />
         )}

@@ -10,7 +10,7 @@ import {
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { Async, Button, Pager } from '../../components';
-import { apiPath, formatBytes, href, kvHref, usePaged } from '../../lib';
+import { apiPath, formatBytes, href, kvHref, need, usePaged } from '../../lib';
 import { DeleteFolderDialog, DeleteKeyDialog, type Doomed } from './DeleteDialogs';
 import { isAmbiguous, showName } from './keys';
 import { KeyLink } from './parts';
@@ -70,6 +70,7 @@ function Row({ item, prefix, depth, onDelete }: LevelProps & { item: Item }) {
             small
             icon={Trash2}
             label={`Delete ${full}`}
+            needs={need(item.Folder ? 'key:write-prefix' : 'key:write', item.Key)}
             onClick={() => onDelete(item)}
           />
         )}
@@ -102,6 +103,7 @@ function Level({ empty, ...level }: LevelProps & { empty: ComponentChildren }) {
       <Async
         resource={{ ...paged, data }}
         empty={empty}
+        noun={depth === 0 && 'keys'}
         requires="key:read"
         skeletonRows={depth ? 1 : 6}
       >

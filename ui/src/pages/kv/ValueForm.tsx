@@ -20,9 +20,11 @@ import {
   download,
   errorText,
   formatBytes,
+  need,
   openLogin,
   useAction,
   useDebounced,
+  useDenial,
 } from '../../lib';
 import { ReadOnlyNotice } from '../federation/ReadOnlyNotice';
 import { FLAGS_ERROR, type Draft } from './draft';
@@ -68,6 +70,7 @@ interface ValueFormProps {
   onSave: (content: Content) => Promise<unknown>;
   saveLabel: string;
   canSave: boolean;
+  creating?: boolean;
   /** Further buttons. */
   children?: ComponentChildren;
 }
@@ -90,8 +93,11 @@ export function ValueForm(props: ValueFormProps) {
   const format = isText ? ((chosen || detected.current) as Language) : 'text';
   const problems = useValidation(format, value.text);
 
+  // The name of a new key is complete only once it can be saved.
+  const denial = useDenial(props.creating && !props.canSave ? [] : need('key:write', name));
+  const canSave = props.canSave && !denial;
   const save = useAction(async (force: boolean) => {
-    if (!props.canSave) return;
+    if (!canSave) return;
     setFailure(undefined);
     setWarning(undefined);
     try {
@@ -211,6 +217,7 @@ export function ValueForm(props: ValueFormProps) {
           {errorText(failure.error)}
         </Notice>
       )}
+      {denial && <Notice title="Read-only.">{denial}</Notice>}
       <div class="kv-footer">
         <TextField
           label="Flags"
@@ -225,7 +232,7 @@ export function ValueForm(props: ValueFormProps) {
           <Button
             variant="primary"
             busy={save.busy}
-            disabled={!props.canSave}
+            disabled={!canSave}
             onClick={() => save.run(false)}
           >
             {props.saveLabel}

@@ -149,7 +149,11 @@ export default function Mesh() {
             >
               <Async
                 resource={reports}
-                empty={<Empty icon={CircleCheck} title="No rejected updates" />}
+                empty={
+                  <Empty icon={CircleCheck} title="No rejected updates">
+                    Configuration that a proxy refuses appears here.
+                  </Empty>
+                }
                 requires="service:read"
               >
                 {() => (

@@ -3,10 +3,10 @@ import { useEffect, useState } from 'preact/hooks';
 import {
   Async,
   Card,
-  Empty,
   FilterBar,
   LinkButton,
   Meter,
+  NoMatch,
   PageHeader,
   Pager,
   RelativeTime,
@@ -123,7 +123,7 @@ export function NamespaceList() {
         <Async resource={spaces}>
           {() =>
             paged.rows.length === 0 ? (
-              <Empty title="No matching namespaces" />
+              <NoMatch noun="namespaces" />
             ) : (
               <Table
                 label="Namespaces"

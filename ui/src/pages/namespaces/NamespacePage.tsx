@@ -181,7 +181,7 @@ export function NamespacePage({ name }: { name: string }) {
           <Async resource={resource}>{() => null}</Async>
         </Card>
       )}
-      {draft && !canWrite && (
+      {draft && canWrite === false && (
         <Notice title="Read-only.">
           Changes require <code>operator:write</code>.
         </Notice>
@@ -190,7 +190,7 @@ export function NamespacePage({ name }: { name: string }) {
         <div class="acl-layout">
           <Card>
             <Form onSubmit={save.run}>
-              <fieldset class="acl-fields stack" disabled={!canWrite}>
+              <fieldset class="acl-fields stack" disabled={canWrite === false}>
                 <Fields
                   draft={draft}
                   creating={!name}

@@ -12,7 +12,16 @@ import {
   TextArea,
   TextField,
 } from '../../components';
-import { apiPath, DEFAULT_NS, href, useAction, useAgent, useFetch } from '../../lib';
+import {
+  apiPath,
+  DEFAULT_NS,
+  href,
+  need,
+  useAction,
+  useAgent,
+  useDenial,
+  useFetch,
+} from '../../lib';
 import { Secret } from '../acls/Details';
 import type { AclObject } from '../acls/model';
 import { NameField, quotaBody, QuotaFields } from './Fields';
@@ -40,6 +49,7 @@ export function Onboard() {
     value: form[name],
     onChange: (value: (typeof form)[K]) => setForm({ ...form, [name]: value }),
   });
+  const denial = useDenial(need('operator:write'));
   const run = useAction(async () => {
     if (!NAME.test(form.name)) throw new Error(`Name: ${NAME_HINT}`);
     if (form.name === DEFAULT_NS) throw new Error('Choose a name other than "default".');
@@ -122,7 +132,7 @@ export function Onboard() {
                 {form.token && (
                   <TextField
                     label="Token expires after"
-                    hint="A duration such as 24h. If empty, the token never expires."
+                    hint="A duration such as 12h or 30d. If empty, the token never expires."
                     {...field('ttl')}
                   />
                 )}
@@ -137,9 +147,10 @@ export function Onboard() {
                 <p>It is safe to submit the form again.</p>
               </Notice>
             )}
+            {denial && <Notice tone="warning">{denial}</Notice>}
             <div class="actions">
               <LinkButton href={href(['namespaces'])}>Cancel</LinkButton>
-              <Button type="submit" variant="primary" busy={run.busy}>
+              <Button type="submit" variant="primary" busy={run.busy} disabled={!!denial}>
                 Onboard team
               </Button>
             </div>

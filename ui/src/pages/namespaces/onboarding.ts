@@ -1,5 +1,5 @@
 // The steps of `konsulctl namespace onboard`. Each reads first, so they can be repeated.
-import { api, apiPath, type Query } from '../../lib';
+import { api, apiDuration, apiPath, type Query } from '../../lib';
 import { objectPath, type AclObject } from '../acls/model';
 import { find, pathOf, UNLIMITED, type Namespace, type Quota } from './model';
 
@@ -79,7 +79,7 @@ export async function onboard(team: Team, acls: boolean, report: Report) {
   const json = {
     Description: TOKEN_DESCRIPTION,
     Roles: [Role],
-    ExpirationTTL: team.ttl || undefined,
+    ExpirationTTL: apiDuration(team.ttl) || undefined,
   };
   const token = kept ?? (await api.put<AclObject>(inside('/v1/acl/token'), { json }));
   report(`${kept ? 'Kept' : 'Created'} the administrator token.`);

@@ -43,7 +43,11 @@ export function NodeList() {
     { header: 'Checks', width: '32%', cell: (node) => <CheckSummary checks={node.Checks} /> },
     { header: 'Instances', align: 'right', cell: (node) => formatCount(node.Services) },
   ];
-  const empty = filtered ? <NoMatches noun="nodes" /> : <NoneVisible icon={Server} noun="nodes" />;
+  const empty = filtered ? (
+    <NoMatches noun="nodes" />
+  ) : (
+    <NoneVisible icon={Server} noun="nodes" command="join" />
+  );
   return (
     <>
       <PageHeader title="Nodes" />

@@ -5,6 +5,7 @@ import {
   apiPath,
   formatCount,
   href,
+  need,
   plural,
   useAgent,
   useDc,
@@ -99,10 +100,12 @@ export function NodePage({ name }: { name: string }) {
   const actions = node && (
     <>
       <MaintenanceButton
+        needs={need('node:write', node.Node)}
         target={{ node: node.Node, address: node.Address, checks: node.Checks }}
         onDone={found.refresh}
       />
       <DeregisterButton
+        needs={need('node:write', node.Node)}
         noun="node"
         name={node.Node}
         deregister={() => api.put('/v1/catalog/deregister', { json: { Node: node.Node } })}

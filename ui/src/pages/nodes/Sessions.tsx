@@ -1,5 +1,6 @@
-import { Async, Card, Pager, Table, type Column } from '../../components';
-import { apiPath, formatCount, href, usePaged } from '../../lib';
+import { Timer } from 'lucide-preact';
+import { Async, Card, Empty, Pager, Table, type Column } from '../../components';
+import { apiPath, formatCount, href, shortDuration, usePaged } from '../../lib';
 
 interface Session {
   ID: string;
@@ -16,15 +17,25 @@ export function Sessions({ node }: { node: string }) {
       header: 'Session',
       cell: ({ ID, Name }) => <a href={href(['sessions', ID])}>{Name || ID}</a>,
     },
-    { header: 'TTL', cell: (session) => session.TTL || 'None' },
+    { header: 'TTL', cell: (session) => shortDuration(session.TTL) || 'None' },
     { header: 'Behavior', cell: (session) => session.Behavior },
     { header: 'Locks', align: 'right', cell: (session) => formatCount(session.Locks) },
   ];
   const manage = <a href={href(['sessions'], { node })}>Manage sessions</a>;
-  const empty = <p class="card-body muted">This node has no sessions.</p>;
+  const empty = (
+    <Empty icon={Timer} title="No sessions">
+      Applications create sessions to hold locks. Try <code>konsulctl lock</code>.
+    </Empty>
+  );
   return (
     <Card title="Lock sessions" actions={!!sessions.data?.length && manage} flush>
-      <Async resource={sessions} empty={empty} requires="session:read" skeletonRows={1}>
+      <Async
+        resource={sessions}
+        empty={empty}
+        noun="sessions"
+        requires="session:read"
+        skeletonRows={1}
+      >
         {(rows) => (
           <Table label="Lock sessions" columns={columns} rows={rows} rowKey={(s) => s.ID} />
         )}

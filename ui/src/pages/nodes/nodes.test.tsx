@@ -81,7 +81,7 @@ describe('nodes', () => {
     const { user } = show(node('w1', { Maintenance: true, Checks }), { Node: 'w1' });
     const notice = await screen.findByText('The node is in maintenance.');
     expect(notice.parentElement!.textContent).toContain('new disk');
-    await user.click(screen.getByRole('button', { name: 'End maintenance' }));
+    await user.click(await screen.findByRole('button', { name: 'End maintenance' }));
     await user.click(
       within(screen.getByRole('dialog')).getByRole('button', { name: 'End maintenance' }),
     );

@@ -1,4 +1,4 @@
-import { Boxes, ShieldCheck } from 'lucide-preact';
+import { Boxes, EyeOff, ShieldCheck } from 'lucide-preact';
 import { Async, Card, Empty, StatusBadge, Table, type Column } from '../../components';
 import { apiPath, formatCount, href, plural, useAgent, usePaged } from '../../lib';
 import { CheckSummary } from '../services/Checks';
@@ -75,7 +75,12 @@ function NoneFailing({ totals, partial }: { totals?: Totals; partial: boolean })
   const acls = useAgent().ACLsEnabled;
   if (totals?.Total === 0) return <NoneVisible icon={Boxes} noun="services" />;
   // Without the totals, an empty list may only mean that ACLs hide everything.
-  if (!totals || failing(totals) > 0) return <Empty title="No failing services to show" />;
+  if (!totals || failing(totals) > 0)
+    return (
+      <Empty icon={EyeOff} title="No failing services to show">
+        The list of services shows the state of each one that you may read.
+      </Empty>
+    );
   const title = partial ? 'All visible services are healthy' : 'All services are healthy';
   return (
     <Empty icon={ShieldCheck} tone="passing" title={title}>

@@ -1,8 +1,9 @@
-import { Handshake, Trash2 } from 'lucide-preact';
+import { Boxes, Handshake, Trash2 } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import {
   Async,
   Button,
+  Can,
   Card,
   Empty,
   KeyValues,
@@ -13,7 +14,7 @@ import {
   StatusBadge,
   type Column,
 } from '../../components';
-import { DEFAULT_NS, href, usePolled, useRoute } from '../../lib';
+import { DEFAULT_NS, href, need, usePolled, useRoute } from '../../lib';
 import { entryHref } from '../config/model';
 import { nameText, ServiceLink, type MeshName } from '../mesh/name';
 import { DeleteDialog, EstablishDialog, peeringPath, TokenDialog } from './Dialogs';
@@ -33,6 +34,8 @@ interface Peering {
 }
 
 type Open = (dialog: [typeof TokenDialog]) => void;
+
+const WRITE = need('peering:write');
 
 // Heartbeats wake no blocking query.
 const POLL_MS = 3000;
@@ -68,8 +71,10 @@ function PeerList({ open }: { open: Open }) {
         description="Independent clusters that see only the services exported to them."
         actions={
           <>
-            <Button onClick={() => open([EstablishDialog])}>Establish peering</Button>
-            <Button variant="primary" onClick={() => open([TokenDialog])}>
+            <Button needs={WRITE} onClick={() => open([EstablishDialog])}>
+              Establish peering
+            </Button>
+            <Button variant="primary" needs={WRITE} onClick={() => open([TokenDialog])}>
               Generate token
             </Button>
           </>
@@ -107,10 +112,18 @@ function PeerPage({ name, open }: { name: string; open: Open }) {
       label={label}
       resource={{ ...found, stale: false, data: (names ?? []).map(parseName) }}
       columns={[{ header: 'Service', cell }]}
-      empty={<Empty title={`No ${label.toLowerCase()}`} />}
+      empty={
+        <Empty icon={Boxes} title={`No ${label.toLowerCase()}`}>
+          A cluster shares services through its <code>exported-services</code> config entry.
+        </Empty>
+      }
     />
   );
-  const edit = <a href={entryHref('exported-services', 'default', DEFAULT_NS)}>Edit exports</a>;
+  const edit = (
+    <Can needs={need('mesh:write')}>
+      <a href={entryHref('exported-services', 'default', DEFAULT_NS)}>Edit exports</a>
+    </Can>
+  );
   return (
     <>
       <PageHeader
@@ -120,7 +133,7 @@ function PeerPage({ name, open }: { name: string; open: Open }) {
         description={peering && STATES[peering.State]?.[2]}
         actions={
           peering && (
-            <Button icon={Trash2} onClick={() => open([DeleteDialog])}>
+            <Button icon={Trash2} needs={WRITE} onClick={() => open([DeleteDialog])}>
               Delete
             </Button>
           )

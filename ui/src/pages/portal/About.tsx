@@ -1,6 +1,6 @@
-import { Pencil } from 'lucide-preact';
-import { Async, Card, lazy, LinkButton, Table } from '../../components';
-import { entryHref } from '../config/model';
+import { CircleCheck, Pencil } from 'lucide-preact';
+import { Async, Card, Empty, lazy, LinkButton, Table } from '../../components';
+import { entryHref, entryNeeds } from '../config/model';
 import { RULE_COLUMNS, Score, ScorecardSelect, useProfile, useScorecard } from './profile';
 
 const Markdown = lazy(() => import('./Markdown'));
@@ -9,7 +9,11 @@ export default function About({ service }: { service: string }) {
   const profile = useProfile(service, useScorecard());
   const { data } = profile;
   const edit = (
-    <LinkButton icon={Pencil} href={entryHref('catalog-entry', service)}>
+    <LinkButton
+      icon={Pencil}
+      needs={entryNeeds('catalog-entry', service)}
+      href={entryHref('catalog-entry', service)}
+    >
       {data?.HasEntry ? 'Edit' : 'Create'} catalog entry
     </LinkButton>
   );
@@ -22,7 +26,11 @@ export default function About({ service }: { service: string }) {
       >
         <Async
           resource={{ ...profile, data: data?.Failed }}
-          empty={<p class="card-body muted">No rule fails.</p>}
+          empty={
+            <Empty icon={CircleCheck} tone="passing" title="No rule fails">
+              The service meets every rule of the scorecard.
+            </Empty>
+          }
           requires="service:read"
         >
           {(rows) => (

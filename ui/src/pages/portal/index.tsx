@@ -1,7 +1,8 @@
-import { BookUser, Plus } from 'lucide-preact';
+import { BookUser, CircleCheck, Plus } from 'lucide-preact';
 import {
   Async,
   Card,
+  Empty,
   FilterBar,
   lazy,
   LinkButton,
@@ -28,7 +29,7 @@ import {
   useRoute,
   type Page,
 } from '../../lib';
-import { ALERT_COLUMNS, byUrgency, type Alert } from '../alerts/Firing';
+import { ALERT_COLUMNS, byUrgency, NO_ALERTS, type Alert } from '../alerts/Firing';
 import { NoMatches, NoneVisible } from '../services/parts';
 import {
   POLL_MS,
@@ -155,15 +156,31 @@ function TeamView({ owner }: { owner: string }) {
       {hasFeature('alerts') && (
         <List
           title="Firing alerts"
+          empty={NO_ALERTS}
           of={alerts}
           select={(rows) => rows.filter(isOwn).sort(byUrgency)}
           columns={ALERT_COLUMNS}
           rowKey={(a) => a.ID}
         />
       )}
-      <List title="Services" of={services} columns={COLUMNS} rowKey={(p) => p.Name} />
+      <List
+        title="Services"
+        empty={
+          <Empty icon={BookUser} title="No services">
+            Set the owner of a service with <code>konsulctl catalog profile write</code>.
+          </Empty>
+        }
+        of={services}
+        columns={COLUMNS}
+        rowKey={(p) => p.Name}
+      />
       <List
         title="Failed rules"
+        empty={
+          <Empty icon={CircleCheck} title="No rule fails">
+            The rules of the scorecard that a service fails appear here.
+          </Empty>
+        }
         of={{ ...services, data: failed }}
         columns={[{ header: 'Service', width: '20%', cell: serviceLink }, ...RULE_COLUMNS]}
         rowKey={(f) => `${f.Name}/${f.Rule}`}

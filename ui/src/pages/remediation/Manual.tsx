@@ -9,7 +9,7 @@ import {
   Select,
   TextField,
 } from '../../components';
-import { api, href, navigate, useAction, useFetch } from '../../lib';
+import { api, apiDuration, href, navigate, need, useAction, useDenial, useFetch } from '../../lib';
 import { BASE, Plan, type Run, type Step } from './Run';
 
 type Action = Record<'Action' | 'For' | 'Description', string>;
@@ -22,9 +22,11 @@ export function ManualDialog({ policies, onClose }: { policies: string[]; onClos
   // The request stays with its plan, since the form can change while the preview loads.
   const [planned, setPlanned] = useState<{ json: object; run: Run }>();
   const preview = useAction(async () => {
-    const json = Policy ? { Service, Policy } : { Service, Steps: [step] };
+    const For = apiDuration(step.For ?? '') || undefined;
+    const json = Policy ? { Service, Policy } : { Service, Steps: [{ ...step, For }] };
     setPlanned({ json, run: await api.put<Run>(`${BASE}/preview`, { json }) });
   });
+  const denial = useDenial(Service ? need('service:write', Service) : []);
 
   if (planned) {
     const start = async () => {
@@ -93,10 +95,11 @@ export function ManualDialog({ policies, onClose }: { policies: string[]; onClos
           onChange={setPolicy}
         />
         {!Policy && stepFields}
+        {denial && <Notice tone="warning">{denial}</Notice>}
         {preview.error && <Notice tone="critical">{preview.error}</Notice>}
         <div class="actions">
           <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" variant="primary" busy={preview.busy}>
+          <Button type="submit" variant="primary" busy={preview.busy} disabled={!!denial}>
             Preview
           </Button>
         </div>

@@ -1,6 +1,7 @@
 import {
   Async,
   Button,
+  Can,
   Card,
   KeyValues,
   Notice,
@@ -11,7 +12,7 @@ import {
   type Column,
   type Tone,
 } from '../../components';
-import { api, hasFeature, href, useAction, usePolled } from '../../lib';
+import { api, hasFeature, href, need, shortDuration, useAction, usePolled } from '../../lib';
 
 export type Step = { Action: string; For?: string; Destination?: string; Weight?: number };
 type RunEvent = Record<'Status' | 'Message' | 'Time', string> & { Step: number };
@@ -40,10 +41,14 @@ export const badge = ({ Status }: { Status: string }) => (
   <StatusBadge status={TONES[Status] ?? 'neutral'}>{Status}</StatusBadge>
 );
 
+export const isActive = ({ Status }: Run) => Status === 'waiting' || Status === 'running';
+
 export const stepsText = (steps: Step[] | null) =>
   steps
     ?.map((s) =>
-      [s.Action, s.Destination, s.Weight, s.For && `(${s.For})`].filter(Boolean).join(' '),
+      [s.Action, s.Destination, s.Weight, s.For && `(${shortDuration(s.For)})`]
+        .filter(Boolean)
+        .join(' '),
     )
     .join(', ');
 
@@ -80,8 +85,8 @@ export function RunPage({ id }: { id: string }) {
     if (applied === false) throw new Error('The run has changed. Review it, and try again.');
   });
   const waiting = run?.Status === 'waiting';
-  const actions = (waiting || run?.Status === 'running') && (
-    <>
+  const actions = run && isActive(run) && (
+    <Can needs={need('service:write', run.Service)}>
       {waiting && (
         <Button variant="primary" busy={decide.busy} onClick={() => decide.run('approve')}>
           Approve
@@ -90,7 +95,7 @@ export function RunPage({ id }: { id: string }) {
       <Button busy={decide.busy} onClick={() => decide.run('cancel')}>
         Cancel run
       </Button>
-    </>
+    </Can>
   );
   const columns: Column<RunEvent>[] = [
     {

@@ -1,7 +1,9 @@
+import { HeartPulse, Play } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import {
   Button,
   Confirm,
+  Empty,
   List,
   NotFound,
   Notice,
@@ -9,17 +11,14 @@ import {
   RelativeTime,
   StatusBadge,
   TextField,
+  useObjectEditor,
   type Column,
 } from '../../components';
-import { api, apiPath, href, useDc, usePolled, useRoute } from '../../lib';
+import { api, apiPath, href, need, useDc, usePolled, useRoute } from '../../lib';
+import { patternNeed } from '../alerts/service';
 import { ManualDialog } from './Manual';
-import { badge, BASE, POLL_MS, RunPage, stepsText, type Run, type Step } from './Run';
-
-interface Policy extends Record<'Name' | 'Service' | 'Rule' | 'Metric', string> {
-  Steps: Step[];
-  DryRun: boolean;
-  Blocked?: string;
-}
+import { POLICY, type Policy } from './policy';
+import { badge, BASE, isActive, POLL_MS, RunPage, stepsText, type Run } from './Run';
 
 const POLICY_COLUMNS: Column<Policy>[] = [
   { header: 'Name', width: '14%', cell: (p) => p.Name },
@@ -89,23 +88,28 @@ function Overview() {
     setDialog(undefined);
     for (const each of [status, policies, runs]) each.refresh();
   }
-  const reset: Column<Policy> = {
-    header: 'Actions',
-    hideHeader: true,
-    align: 'right',
-    cell: (p) =>
+  const editor = useObjectEditor(POLICY, policies, {
+    buttons: (p) =>
       p.Blocked && (
-        <Button small label={`Reset ${p.Name}`} onClick={() => setDialog(p)}>
+        <Button
+          small
+          label={`Reset ${p.Name}`}
+          needs={patternNeed(p.Service)}
+          onClick={() => setDialog(p)}
+        >
           Reset
         </Button>
       ),
-  };
+  });
   const stopped = status.data?.Stopped;
+  // The button stays available without either, since it also stops the other namespaces.
+  const inUse = !!policies.data?.length || runs.data?.some(isActive);
   const actions = (
     <>
       <Button onClick={() => setDialog('manual')}>Preview a run</Button>
       <Button
-        variant={stopped ? 'primary' : 'danger'}
+        variant={stopped ? 'primary' : inUse ? 'danger' : 'ghost'}
+        needs={need('operator:write')}
         onClick={() => setDialog(stopped ? 'resume' : 'stop')}
       >
         {stopped ? 'Resume' : 'Stop all'}
@@ -126,23 +130,31 @@ function Overview() {
       )}
       <List
         title="Policies"
-        description={
-          <>
-            Managed with <code>konsulctl remediation</code>.
-          </>
+        actions={editor.create}
+        empty={
+          <Empty icon={HeartPulse} title="No policies" action={editor.createFirst}>
+            A policy can roll back a change, drain or restart instances, or call a webhook. It
+            starts as a dry run.
+          </Empty>
         }
         of={policies}
-        columns={[...POLICY_COLUMNS, reset]}
+        columns={[...POLICY_COLUMNS, editor.column]}
         rowKey={(p) => p.Name}
       />
       <List
         title="Runs"
         description="Newest first. Open a run to see its events, approve it or cancel it."
+        empty={
+          <Empty icon={Play} title="No runs">
+            A policy starts a run when its alert fires. To start one by hand, preview it first.
+          </Empty>
+        }
         of={runs}
         select={(rows) => [...rows].reverse()}
         columns={RUN_COLUMNS}
         rowKey={(r) => r.ID}
       />
+      {editor.dialog}
       {dialog === 'manual' && (
         <ManualDialog policies={policies.data?.map((p) => p.Name) ?? []} onClose={close} />
       )}

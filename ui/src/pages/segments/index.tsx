@@ -115,7 +115,15 @@ export default function Segments() {
     </Button>
   );
   const empty = (
-    <Empty icon={Network} title="No segments">
+    <Empty
+      icon={Network}
+      title="No segments"
+      action={
+        canWrite && (
+          <Button onClick={() => setOpen([EditDialog, BLANK])}>Add the first segment</Button>
+        )
+      }
+    >
       Discovery is not restricted. A node joins a segment by its address, or with the metadata key{' '}
       <code>consul-network-segment</code>.
     </Empty>

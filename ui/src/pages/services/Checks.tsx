@@ -1,3 +1,4 @@
+import { HeartPulse } from 'lucide-preact';
 import { Card, CodeBlock, Empty, StatusBadge, Tag } from '../../components';
 import { plural } from '../../lib';
 import { checkTone, failingChecks, isMaintenance, worstFirst, type Check } from './model';
@@ -32,7 +33,9 @@ export function ChecksCard({ checks }: { checks: Check[] }) {
   return (
     <Card title="Health checks" flush>
       {checks.length === 0 ? (
-        <Empty title="No health checks">Without checks, the status is always passing.</Empty>
+        <Empty icon={HeartPulse} title="No health checks">
+          Without checks, the status is always passing. Add one to the registration.
+        </Empty>
       ) : (
         <ul class="catalog-list" aria-label="Health checks">
           {worstFirst(checks).map((check) => {

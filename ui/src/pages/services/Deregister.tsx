@@ -2,7 +2,7 @@ import { Trash2 } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { Button, CodeBlock, Confirm, Notice, toast } from '../../components';
-import { href, navigate, plural } from '../../lib';
+import { href, navigate, need, plural, useCan, type Needs } from '../../lib';
 import type { Instance } from './model';
 import { deregisterInstance, namespaceFlag, shellQuote, targetOf, useOwner } from './writes';
 
@@ -13,11 +13,13 @@ interface Props {
   /** The page to open afterwards. */
   parent: string;
   requireText?: string;
+  needs: Needs;
   /** States what is removed. */
   children: ComponentChildren;
 }
 
-export function DeregisterButton({ noun, name, deregister, parent, requireText, children }: Props) {
+export function DeregisterButton(props: Props) {
+  const { noun, name, deregister, parent, requireText, needs, children } = props;
   const [open, setOpen] = useState(false);
   async function confirm() {
     await deregister();
@@ -26,7 +28,7 @@ export function DeregisterButton({ noun, name, deregister, parent, requireText, 
   }
   return (
     <>
-      <Button icon={Trash2} onClick={() => setOpen(true)}>
+      <Button icon={Trash2} needs={needs} onClick={() => setOpen(true)}>
         Deregister
       </Button>
       {open && (
@@ -48,8 +50,11 @@ export function DeregisterInstance({ instance }: { instance: Instance }) {
   const { Node, Service, Checks } = instance;
   const owner = useOwner(targetOf(instance));
   const checks = Checks.filter((check) => check.ServiceID).length;
+  // The catalog accepts either permission; an agent only that of the service.
+  const ownsNode = useCan(need('node:write', Node.Node)) && owner !== 'local';
   return (
     <DeregisterButton
+      needs={ownsNode ? [] : need('service:write', Service.Service)}
       noun="instance"
       name={Service.ID}
       deregister={() => deregisterInstance(instance, owner)}

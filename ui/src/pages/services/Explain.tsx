@@ -1,9 +1,11 @@
+import { Activity } from 'lucide-preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import {
   Async,
   Button,
   Card,
   Checkbox,
+  Empty,
   Form,
   Notice,
   RelativeTime,
@@ -138,7 +140,9 @@ function History({ explanation }: { explanation: Explanation }) {
   return (
     <Card title="Health history" description="Up to 50 changes of the last hour" flush>
       {changes.length === 0 ? (
-        <p class="card-body muted">No changes were recorded in the last hour.</p>
+        <Empty icon={Activity} title="No changes in the last hour">
+          A change appears here when the status of a check changes.
+        </Empty>
       ) : (
         <Table<Change & { key: number }>
           label="Health history"

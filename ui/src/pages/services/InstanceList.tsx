@@ -1,3 +1,4 @@
+import { Boxes, SearchX } from 'lucide-preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import {
   Async,
@@ -98,7 +99,13 @@ export function InstanceList({ service, node }: { service?: string; node?: strin
   const [filter, setFilter] = useQueryParam('filter');
   const instances = usePaged<Instance>(apiPath(INSTANCES, { service, node, ...query }));
   const invalid = filterError(filter, instances.error);
-  const empty = filtered ? <NoMatches noun="instances" /> : <Empty title="No service instances" />;
+  const empty = filtered ? (
+    <NoMatches noun="instances" />
+  ) : (
+    <Empty icon={Boxes} title="No service instances">
+      Add one with <code>konsulctl services register</code>.
+    </Empty>
+  );
   return (
     <>
       <FilterBar>
@@ -108,9 +115,16 @@ export function InstanceList({ service, node }: { service?: string; node?: strin
       <ActiveFilters name="tag" label="tag" />
       <Card flush>
         {invalid ? (
-          <Empty title="The filter expression is not valid" />
+          <Empty icon={SearchX} title="The filter expression is not valid">
+            Correct it, or remove it.
+          </Empty>
         ) : (
-          <Async resource={instances} empty={empty} requires="service:read">
+          <Async
+            resource={instances}
+            empty={empty}
+            noun={!filtered && 'instances'}
+            requires="service:read"
+          >
             {(rows) => (
               <Table
                 label="Instances"

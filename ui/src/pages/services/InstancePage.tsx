@@ -1,6 +1,6 @@
 import { SearchX } from 'lucide-preact';
 import { Async, Card, Empty, KeyValues, PageHeader, StatusBadge, Tags } from '../../components';
-import { apiPath, href, usePaged } from '../../lib';
+import { apiPath, href, need, usePaged } from '../../lib';
 import { ChecksCard } from './Checks';
 import { DeregisterInstance } from './Deregister';
 import { Explain } from './Explain';
@@ -85,7 +85,11 @@ export function InstancePage(props: { service: string; node: string; id: string 
           instance &&
           instance.Service.ID !== 'consul' && (
             <>
-              <MaintenanceButton target={targetOf(instance)} onDone={found.refresh} />
+              <MaintenanceButton
+                needs={need('service:write', service)}
+                target={targetOf(instance)}
+                onDone={found.refresh}
+              />
               <DeregisterInstance instance={instance} />
             </>
           )

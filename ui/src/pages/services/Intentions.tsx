@@ -1,10 +1,10 @@
-import { Plus } from 'lucide-preact';
+import { ArrowRightLeft, Plus } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { Button, Card, Empty } from '../../components';
 import { apiPath, useLive, useNs, useRoute } from '../../lib';
 import { DefaultPolicy, IntentionTable, type Open } from '../intentions';
 import { EditDialog } from '../intentions/Dialogs';
-import { INTENTIONS, qualified, type Intention } from '../intentions/model';
+import { INTENTIONS, qualified, writeNeed, type Intention } from '../intentions/model';
 
 function Matches({ by, service, open }: { by: string; service: string; open: Open }) {
   const name = qualified({ name: service, ns: useNs() });
@@ -14,7 +14,11 @@ function Matches({ by, service, open }: { by: string; service: string; open: Ope
     <IntentionTable
       label={`Intentions ${label}`}
       intentions={{ ...found, data: found.data?.[name] }}
-      empty={<Empty title={`No intentions ${label}`} />}
+      empty={
+        <Empty icon={ArrowRightLeft} title={`No intentions ${label}`}>
+          The default policy decides until an intention matches.
+        </Empty>
+      }
       open={open}
     />
   );
@@ -32,7 +36,12 @@ export default function Intentions({ service }: { service: string }) {
         title="Inbound"
         flush
         actions={
-          <Button small icon={Plus} onClick={() => open([EditDialog])}>
+          <Button
+            small
+            icon={Plus}
+            needs={writeNeed({ name: service })}
+            onClick={() => open([EditDialog])}
+          >
             Create intention
           </Button>
         }

@@ -10,7 +10,7 @@ import {
   TextField,
   toast,
 } from '../../components';
-import { href } from '../../lib';
+import { href, type Needs } from '../../lib';
 import { isMaintenance, type Check } from './model';
 import {
   inMaintenance,
@@ -101,13 +101,13 @@ function Dialog(props: Props & { enable: boolean; onClose: () => void }) {
   );
 }
 
-export function MaintenanceButton(props: Props) {
+export function MaintenanceButton({ needs, ...props }: Props & { needs: Needs }) {
   // Fixed when the dialog opens, so that a live update cannot reverse what it does.
   const [enable, setEnable] = useState<boolean>();
   const active = inMaintenance(props.target);
   return (
     <>
-      <Button icon={Wrench} onClick={() => setEnable(!active)}>
+      <Button icon={Wrench} needs={needs} onClick={() => setEnable(!active)}>
         {actionName(!active)}
       </Button>
       {enable !== undefined && (

@@ -1,7 +1,8 @@
+import { Waypoints } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { Async, Button, Card, Empty, LinkButton, Table, type Column } from '../../components';
 import { useLive } from '../../lib';
-import { entryHref } from '../config/model';
+import { entryHref, entryNeeds } from '../config/model';
 import {
   HEADER_MATCHES,
   PATH_MATCHES,
@@ -108,6 +109,7 @@ export default function Routing({ service }: { service: string }) {
   const paths = chain ? pathsOf(chain) : [];
   const unused = (
     <Empty
+      icon={Waypoints}
       title="No services in the mesh"
       action={<Button onClick={() => setWanted(true)}>Show the routing</Button>}
     >
@@ -129,7 +131,11 @@ export default function Routing({ service }: { service: string }) {
       </Card>
       <div class="row">
         {['defaults', 'router', 'splitter', 'resolver'].map((kind) => (
-          <LinkButton key={kind} href={entryHref(`service-${kind}`, service)}>
+          <LinkButton
+            key={kind}
+            needs={entryNeeds(`service-${kind}`, service)}
+            href={entryHref(`service-${kind}`, service)}
+          >
             Edit {kind}
           </LinkButton>
         ))}

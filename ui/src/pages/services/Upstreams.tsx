@@ -1,3 +1,4 @@
+import { Waypoints } from 'lucide-preact';
 import { Card, Empty, LinkButton, PagedTable, type Column } from '../../components';
 import { apiPath, useLive, useNs } from '../../lib';
 import { entryHref } from '../config/model';
@@ -91,7 +92,11 @@ function Inferred(source: MeshName) {
         label="Inferred upstreams"
         columns={columns(source)}
         resource={{ ...local, data }}
-        empty={<Empty title="Intentions allow no upstream" />}
+        empty={
+          <Empty icon={Waypoints} title="Intentions allow no upstream">
+            Create an intention with this service as its source.
+          </Empty>
+        }
         requires="service:read"
       />
     </Card>
@@ -118,8 +123,10 @@ function OfSidecars({ service }: { service: string }) {
           label="Declared upstreams"
           resource={{ ...proxies, data: declared }}
           empty={
-            <Empty title="No declared upstreams">
-              {!proxies.data?.length && 'The service has no sidecar, or your token cannot read it.'}
+            <Empty icon={Waypoints} title="No declared upstreams">
+              {proxies.data?.length
+                ? "Declare them in the sidecar's registration."
+                : 'The service has no sidecar, or your token cannot read it.'}
             </Empty>
           }
         />
@@ -148,7 +155,11 @@ function OfGateway({ service, kind }: { service: string; kind: string }) {
         label="Linked services"
         columns={columns()}
         resource={{ ...linked, data }}
-        empty={<Empty title="No linked services" />}
+        empty={
+          <Empty icon={Waypoints} title="No linked services">
+            List services in the gateway's config entry or routes.
+          </Empty>
+        }
         requires="service:read"
       />
     </Card>

@@ -86,7 +86,8 @@ export function NoMatches({ noun }: { noun: string }) {
 }
 
 /** An unfiltered list without rows. Anonymous callers are not told that ACLs removed rows. */
-export function NoneVisible({ noun, icon }: { noun: string; icon: LucideIcon }) {
+export function NoneVisible(props: { noun: string; icon: LucideIcon; command?: string }) {
+  const { noun, icon, command = 'services register' } = props;
   const acls = useAgent().ACLsEnabled;
   const anonymous = useToken() === '';
   const login = acls && anonymous && (
@@ -98,7 +99,8 @@ export function NoneVisible({ noun, icon }: { noun: string; icon: LucideIcon }) 
     <Empty icon={icon} title={`No ${noun} to show`} action={login}>
       {acls
         ? `None are registered, or ${anonymous ? 'they are hidden until you log in' : 'your token cannot read them'}.`
-        : 'None are registered.'}
+        : 'None are registered.'}{' '}
+      Add one with <code>konsulctl {command}</code>.
     </Empty>
   );
 }

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import { Button, Card } from '../../components';
-import { href, useLive } from '../../lib';
+import { href, need, useLive } from '../../lib';
 import { InvalidateDialog } from './InvalidateDialog';
 import { infoPath, SessionFacts, sessionName, type Session } from './session';
 
@@ -15,7 +15,11 @@ export function LockHolder({ id }: { id: string }) {
         keeps the lock.
       </p>
       {session && <SessionFacts session={session} />}
-      {session && <Button onClick={() => setEnding(session)}>Invalidate session</Button>}
+      {session && (
+        <Button needs={need('session:write', session.Node)} onClick={() => setEnding(session)}>
+          Invalidate session
+        </Button>
+      )}
       {ending && <InvalidateDialog session={ending} onClose={() => setEnding(undefined)} />}
     </Card>
   );

@@ -38,7 +38,7 @@ export function Locks({ session }: { session?: string }) {
   );
   return (
     <Card flush title={session && 'Held keys'}>
-      <Async resource={locks} empty={empty} requires="key:read">
+      <Async resource={locks} empty={empty} noun="locks" requires="key:read">
         {(rows) => (
           <Table
             label="Locks"

@@ -1,7 +1,7 @@
 import { TimerOff } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { Async, Button, Card, CopyButton, Empty, LinkButton, PageHeader } from '../../components';
-import { href, navigate, useLive } from '../../lib';
+import { href, navigate, need, useLive } from '../../lib';
 import { InvalidateDialog } from './InvalidateDialog';
 import { Locks } from './Locks';
 import { infoPath, SessionFacts, sessionName, type Session } from './session';
@@ -32,7 +32,11 @@ export function SessionPage({ id }: { id: string }) {
         }
         actions={
           session && (
-            <Button icon={TimerOff} onClick={() => setEnding(session)}>
+            <Button
+              icon={TimerOff}
+              needs={need('session:write', session.Node)}
+              onClick={() => setEnding(session)}
+            >
               Invalidate session
             </Button>
           )

@@ -19,6 +19,7 @@ import {
   apiPath,
   formatCount,
   href,
+  need,
   setQuery,
   useDebounced,
   usePaged,
@@ -60,6 +61,7 @@ function SessionList() {
         <Button
           small
           class="nowrap"
+          needs={need('session:write', s.Node)}
           label={`Invalidate ${sessionName(s)}`}
           onClick={() => setEnding(s)}
         >
@@ -98,7 +100,12 @@ function SessionList() {
         />
       </FilterBar>
       <Card flush>
-        <Async resource={sessions} empty={empty} requires="session:read">
+        <Async
+          resource={sessions}
+          empty={empty}
+          noun={!q && !node && 'sessions'}
+          requires="session:read"
+        >
           {(rows) => <Table label="Sessions" columns={columns} rows={rows} rowKey={(s) => s.ID} />}
         </Async>
         <Pager paged={sessions} />

@@ -1,5 +1,5 @@
 import { KeyValues, Tags } from '../../components';
-import { formatDuration, href } from '../../lib';
+import { formatDuration, href, shortDuration } from '../../lib';
 
 export interface Session {
   ID: string;
@@ -24,7 +24,7 @@ export const checksOf = ({ Checks, NodeChecks, ServiceChecks }: Session) => [
   ...new Set([...(Checks ?? []), ...(NodeChecks ?? []), ...(ServiceChecks ?? []).map((c) => c.ID)]),
 ];
 
-export const ttlOf = ({ TTL }: Session) => (TTL && TTL !== '0s' ? TTL : 'None');
+export const ttlOf = ({ TTL }: Session) => (TTL && TTL !== '0s' ? shortDuration(TTL) : 'None');
 
 export const behaviorOf = ({ Behavior }: Session) =>
   Behavior === 'delete' ? 'Delete keys' : 'Release locks';

@@ -1,4 +1,4 @@
-import { Pencil, Plus, Trash2 } from 'lucide-preact';
+import { Coins, Pencil, Plus, Trash2 } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import {
   Async,
@@ -199,7 +199,23 @@ export function Budgets() {
           )
         }
       >
-        <Async resource={budgets} empty={<Empty title="No budgets" />} requires="operator:read">
+        <Async
+          resource={budgets}
+          empty={
+            <Empty
+              icon={Coins}
+              title="No budgets"
+              action={
+                editable && (
+                  <Button onClick={() => setOpen(['budget'])}>Add the first budget</Button>
+                )
+              }
+            >
+              An operator sets one here, or with <code>konsulctl usage budget write</code>.
+            </Empty>
+          }
+          requires="operator:read"
+        >
           {() => (
             <Table
               label="Budgets"

@@ -1,4 +1,4 @@
-import { Hourglass } from 'lucide-preact';
+import { CircleCheck, Hourglass } from 'lucide-preact';
 import {
   Async,
   Card,
@@ -72,7 +72,9 @@ function IdleList<T>({
       flush
     >
       {items.length === 0 ? (
-        <Empty title={`No idle ${noun}`} />
+        <Empty icon={CircleCheck} title={`No idle ${noun}`}>
+          Choose a shorter period to find more.
+        </Empty>
       ) : (
         <Table label={title} columns={[...columns, lastUsed]} rows={paged.rows} rowKey={rowKey} />
       )}

@@ -115,7 +115,9 @@ function Breakdown({ report, query, measure }: { report: Report; query: Query; m
   return (
     <Card title={label} actions={actions} flush>
       {paged.rows.length === 0 ? (
-        <Empty title="No services were metered" />
+        <Empty icon={Coins} title="No services were metered">
+          Choose a longer period, or another namespace.
+        </Empty>
       ) : (
         <Table
           label={label}

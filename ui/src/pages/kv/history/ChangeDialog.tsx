@@ -2,7 +2,7 @@ import { Button, Empty, Modal } from '../../../components';
 import { usePaged } from '../../../lib';
 import { ContentDiff, Name } from '../parts';
 import { toEntry } from '../store';
-import { historyPath, type Difference } from './api';
+import { historyPath, rollbackNeed, type Difference } from './api';
 import { Retained } from './Retained';
 import type { Target } from './RollbackDialog';
 
@@ -59,6 +59,7 @@ export function ChangeDialog({ name, index, onRollback, onClose }: ChangeProps) 
         </Retained>
         <div class="actions">
           <Button
+            needs={rollbackNeed(scope)}
             disabled={!diff.data}
             onClick={() => onRollback({ scope, point: String(index - 1) })}
           >

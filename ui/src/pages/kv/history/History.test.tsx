@@ -157,7 +157,7 @@ test('offers to enable history, also for the empty prefix', async () => {
 test('a folder above a rule lists it; editing keeps the other limits', async () => {
   mockApi({ '/v1/history/changes': page([]) });
   const { click, user } = open('?tab=history');
-  await screen.findByText('100 versions, 30 days');
+  await screen.findByText('100 versions, 30d');
   await click('Edit rule for app/');
   await user.type(screen.getByLabelText('Versions per key'), 'x{Enter}');
   await screen.findByText(/whole number/);

@@ -14,13 +14,21 @@ import {
   TextField,
   type Column,
 } from '../../../components';
-import { formatBytes, plural, setQuery, usePaged, useQueryParam, withQuery } from '../../../lib';
+import {
+  formatBytes,
+  plural,
+  setQuery,
+  shortDuration,
+  usePaged,
+  useQueryParam,
+  withQuery,
+} from '../../../lib';
 import { editHref, isAmbiguous, parentOf, showName } from '../keys';
 import { KeyLink } from '../parts';
 import {
-  describeAge,
   historyPath,
   isIndex,
+  rollbackNeed,
   ruleFor,
   useRules,
   type Change,
@@ -86,6 +94,7 @@ function columnsFor(
             small
             icon={Undo2}
             label={`Restore ${which}`}
+            needs={rollbackNeed({ key: Key })}
             onClick={() => onRollback({ scope: { key: Key }, point: String(Index - 1) })}
           >
             Restore
@@ -100,6 +109,7 @@ function columnsFor(
                   ? `Roll back folder to here, index ${Index}`
                   : `Roll back to index ${Index}`
               }
+              needs={rollbackNeed(scope)}
               onClick={() => onRollback({ scope, point: String(Index) })}
             >
               {scope.key === undefined ? 'Roll back folder to here' : 'Roll back'}
@@ -184,7 +194,7 @@ export function History({ scope }: { scope: Scope }) {
   }
   const retention =
     rule &&
-    `Keeps up to ${plural(rule.MaxVersions, 'version')} per key for ${describeAge(rule.MaxAge)}.`;
+    `Keeps up to ${plural(rule.MaxVersions, 'version')} per key for ${shortDuration(rule.MaxAge)}.`;
   return (
     <>
       {at ? (

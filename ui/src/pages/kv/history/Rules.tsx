@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks';
 import {
   Async,
   Button,
+  Can,
   Card,
   Confirm,
   Empty,
@@ -12,10 +13,19 @@ import {
   toast,
   type Column,
 } from '../../../components';
-import { api, formatBytes, formatCount, plural } from '../../../lib';
+import {
+  api,
+  apiDuration,
+  DEFAULT_NS,
+  formatBytes,
+  formatCount,
+  plural,
+  shortDuration,
+  useNs,
+} from '../../../lib';
 import { isAmbiguous, showName } from '../keys';
 import { KeyLink, Name } from '../parts';
-import { describeAge, historyHref, historyPath, shortDuration, useRules, type Rule } from './api';
+import { historyHref, historyPath, useRuleNeeds, useRules, type Rule } from './api';
 
 const MIB = 1024 * 1024;
 const DEFAULTS = { MaxVersions: 100, MaxAge: '720h', MaxBytes: 64 * MIB };
@@ -27,6 +37,8 @@ function RuleDialog(props: { prefix: string; rule?: Rule; onClose: () => void })
   const { rule } = props;
   const limits = rule ?? DEFAULTS;
   const rules = useRules().data;
+  const needsFor = useRuleNeeds();
+  const inTeam = useNs() !== DEFAULT_NS;
   const [prefix, setPrefix] = useState(props.prefix);
   const [versions, setVersions] = useState(String(limits.MaxVersions));
   const [age, setAge] = useState(shortDuration(limits.MaxAge));
@@ -35,13 +47,13 @@ function RuleDialog(props: { prefix: string; rule?: Rule; onClose: () => void })
     if (!/^\d+$/.test(versions.trim())) throw new Error('Versions per key must be a whole number.');
     if (!(Number(size) > 0 && Number(size) < Infinity))
       throw new Error('The size must be a positive number of MiB.');
-    if (!age.trim()) throw new Error('Enter a maximum age, such as 720h.');
+    if (!age.trim()) throw new Error('Enter a maximum age, such as 30d.');
     if (!rule && rules?.some(({ Prefix }) => Prefix === prefix)) {
       throw new Error('This prefix already has a rule. Edit that rule instead.');
     }
     const json = {
       MaxVersions: Number(versions),
-      MaxAge: age.trim(),
+      MaxAge: apiDuration(age),
       MaxBytes: Math.round(Number(size) * MIB),
     };
     await api.put(historyPath('rules', { prefix }), { json });
@@ -52,6 +64,7 @@ function RuleDialog(props: { prefix: string; rule?: Rule; onClose: () => void })
       title={rule ? 'Edit retention rule' : 'Enable history'}
       confirmLabel={rule ? 'Save rule' : 'Enable'}
       destructive={false}
+      needs={needsFor?.(prefix)}
       onConfirm={save}
       onClose={props.onClose}
     >
@@ -74,9 +87,15 @@ function RuleDialog(props: { prefix: string; rule?: Rule; onClose: () => void })
           label="Maximum age"
           value={age}
           onChange={setAge}
-          hint="A duration, such as 90m or 720h."
+          hint="A duration, such as 90m or 30d."
         />
-        <TextField label="Maximum size (MiB)" inputMode="decimal" value={size} onChange={setSize} />
+        <TextField
+          label="Maximum size (MiB)"
+          inputMode="decimal"
+          value={size}
+          onChange={setSize}
+          hint={inTeam && "Retained versions count against the namespace's byte quota."}
+        />
         <p class="muted small">
           {rule
             ? `Lower limits permanently evict the oldest of the ${plural(rule.Changes, 'retained change')}.`
@@ -113,6 +132,8 @@ function DeleteRuleDialog({ rule, onClose }: { rule: Rule; onClose: () => void }
 
 export function EnableHistory({ prefix }: { prefix: string }) {
   const [open, setOpen] = useState(false);
+  const needsFor = useRuleNeeds();
+  const inTeam = useNs() !== DEFAULT_NS;
   return (
     <>
       <Empty
@@ -120,13 +141,21 @@ export function EnableHistory({ prefix }: { prefix: string }) {
         tone="info"
         title="Keep a history of changes"
         action={
-          <Button variant="primary" onClick={() => setOpen(true)}>
-            Enable history
-          </Button>
+          needsFor && (
+            <Button variant="primary" needs={needsFor(prefix)} onClick={() => setOpen(true)}>
+              Enable history
+            </Button>
+          )
         }
       >
         See who changed what and when, compare versions, roll back mistakes and restore deleted
-        keys. Recording starts when you enable it, which requires <code>operator:write</code>.
+        keys. Recording starts when you enable it, which requires <code>operator:write</code>
+        {inTeam && (
+          <>
+            , or <code>acl:write</code> in this namespace and <code>key:write</code> on the prefix
+          </>
+        )}
+        .
       </Empty>
       {open && <RuleDialog prefix={prefix} onClose={() => setOpen(false)} />}
     </>
@@ -136,6 +165,7 @@ export function EnableHistory({ prefix }: { prefix: string }) {
 /** The rules that cover `prefix` or lie below it. */
 export function Rules({ prefix, description }: { prefix: string; description?: string }) {
   const rules = useRules();
+  const needsFor = useRuleNeeds();
   const [dialog, setDialog] = useState<{ rule?: Rule; remove?: boolean }>();
   const close = () => setDialog(undefined);
   const data = rules.data?.filter(
@@ -153,7 +183,7 @@ export function Rules({ prefix, description }: { prefix: string; description?: s
     },
     {
       header: 'Retention',
-      cell: (r) => `${plural(r.MaxVersions, 'version')}, ${describeAge(r.MaxAge)}`,
+      cell: (r) => `${plural(r.MaxVersions, 'version')}, ${shortDuration(r.MaxAge)}`,
     },
     { header: 'Changes', align: 'right', cell: (r) => formatCount(r.Changes) },
     {
@@ -167,23 +197,26 @@ export function Rules({ prefix, description }: { prefix: string; description?: s
       hideHeader: true,
       align: 'right',
       cell: (rule) =>
+        needsFor &&
         !isAmbiguous(rule.Prefix) && (
-          <span class="kv-buttons">
-            <Button
-              variant="ghost"
-              small
-              icon={Pencil}
-              label={`Edit rule for ${describePrefix(rule.Prefix)}`}
-              onClick={() => setDialog({ rule })}
-            />
-            <Button
-              variant="ghost"
-              small
-              icon={Trash2}
-              label={`Delete rule for ${describePrefix(rule.Prefix)}`}
-              onClick={() => setDialog({ rule, remove: true })}
-            />
-          </span>
+          <Can needs={needsFor(rule.Prefix)}>
+            <span class="kv-buttons">
+              <Button
+                variant="ghost"
+                small
+                icon={Pencil}
+                label={`Edit rule for ${describePrefix(rule.Prefix)}`}
+                onClick={() => setDialog({ rule })}
+              />
+              <Button
+                variant="ghost"
+                small
+                icon={Trash2}
+                label={`Delete rule for ${describePrefix(rule.Prefix)}`}
+                onClick={() => setDialog({ rule, remove: true })}
+              />
+            </span>
+          </Can>
         ),
     },
   ];
@@ -194,8 +227,9 @@ export function Rules({ prefix, description }: { prefix: string; description?: s
       description={description ?? 'History is recorded for keys under these prefixes.'}
       actions={
         !!data?.length &&
-        !covered && (
-          <Button small icon={Plus} onClick={() => setDialog({})}>
+        !covered &&
+        needsFor && (
+          <Button small icon={Plus} needs={needsFor(prefix)} onClick={() => setDialog({})}>
             Add rule
           </Button>
         )

@@ -18,7 +18,7 @@ import { KeyLink } from '../parts';
 import { toEntry, type RawEntry } from '../store';
 import { decode } from '../value';
 import { fileName } from '../ValueForm';
-import { describePoint, historyPath, pointQuery } from './api';
+import { describePoint, historyPath, pointQuery, rollbackNeed } from './api';
 import { Retained } from './Retained';
 import type { Target } from './RollbackDialog';
 
@@ -80,13 +80,26 @@ export function Snapshot({ scope, point, onRollback }: Target & { onRollback: ()
           <LinkButton small href={withQuery({ at: undefined })}>
             Back to changes
           </LinkButton>
-          <Button small icon={Undo2} disabled={!entries.data} onClick={onRollback}>
+          <Button
+            small
+            icon={Undo2}
+            needs={rollbackNeed(scope)}
+            disabled={!entries.data}
+            onClick={onRollback}
+          >
             Roll back to this point
           </Button>
         </>
       }
     >
-      <Retained resource={entries} empty={<Empty icon={FileQuestion} title={title} />}>
+      <Retained
+        resource={entries}
+        empty={
+          <Empty icon={FileQuestion} title={title}>
+            Go back to the changes, and choose another point.
+          </Empty>
+        }
+      >
         {(rows) =>
           scope.key === undefined ? (
             <Table label="Earlier keys" columns={columns} rows={rows} rowKey={(e) => e.Key} />

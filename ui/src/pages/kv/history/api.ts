@@ -1,5 +1,15 @@
 // Types and links for docs/reference/api/history.md.
-import { apiPath, kvHref, useLive, type Query } from '../../../lib';
+import {
+  apiPath,
+  DEFAULT_NS,
+  kvHref,
+  need,
+  useCan,
+  useLive,
+  useNs,
+  type Needs,
+  type Query,
+} from '../../../lib';
 import type { RawEntry } from '../store';
 
 export interface Rule {
@@ -53,13 +63,18 @@ export function historyHref(prefix: string) {
   return kvHref(folder, { tab: 'history', prefix: folder !== prefix && prefix });
 }
 
-/** "720h0m0s" is "720h". */
-export const shortDuration = (text: string) =>
-  text.replace(/(?<=m)0s$/, '').replace(/(?<=h)0m$/, '');
+export const rollbackNeed = ({ key, prefix }: Scope) =>
+  key === undefined ? need('key:write-prefix', prefix) : need('key:write', key);
 
-/** "720h0m0s" is "30 days". */
-export function describeAge(text: string): string {
-  const short = shortDuration(text);
-  const days = Number(/^(\d+)h$/.exec(short)?.[1]) / 24;
-  return Number.isInteger(days) && days > 1 ? `${days} days` : short;
+/**
+ * The permissions to change the rule of a prefix: those of an operator or, outside the default
+ * namespace, those of the namespace's administrators. Undefined until the choice is known.
+ */
+export function useRuleNeeds(): ((prefix: string) => Needs) | undefined {
+  const operator = need('operator:write');
+  const inTeam = useNs() !== DEFAULT_NS;
+  const isOperator = useCan(operator);
+  if (isOperator === undefined) return undefined;
+  return (prefix) =>
+    inTeam && !isOperator ? [need('acl:write'), need('key:write', prefix)] : operator;
 }

@@ -5,14 +5,15 @@ import {
   Empty,
   KeyValues,
   Notice,
+  PageHeader,
   Pager,
   RelativeTime,
   StatusBadge,
   useLocalPages,
 } from '../../components';
 import { fromBase64, useLive } from '../../lib';
-import { showName } from './keys';
-import type { RawEntry } from './store';
+import { showName } from '../kv/keys';
+import type { RawEntry } from '../kv/store';
 
 type Fields = Record<string, unknown>;
 
@@ -75,7 +76,7 @@ function Owner({ name, scopes, status, rollout }: OwnerProps) {
 }
 
 /** What `konsulctl apply` has recorded in this datacenter and namespace. */
-export function GitOps() {
+function Owners() {
   const scopes = useRecords('scopes');
   const status = useRecords('status');
   const rollouts = useRecords('rollouts');
@@ -88,8 +89,8 @@ export function GitOps() {
   const empty = (
     <Card flush>
       <Empty icon={GitBranch} title="No owners">
-        Nothing here is managed by <code>konsulctl apply</code>, or your token cannot read{' '}
-        <code>konsul/owners/</code>.
+        Nothing here is managed from files, or your token cannot read <code>konsul/owners/</code>.
+        Start with <code>konsulctl apply</code>.
       </Empty>
     </Card>
   );
@@ -118,5 +119,17 @@ export function GitOps() {
         </div>
       )}
     </Async>
+  );
+}
+
+export default function GitOps() {
+  return (
+    <>
+      <PageHeader
+        title="GitOps"
+        description="The files and repositories that manage this namespace, by owner."
+      />
+      <Owners />
+    </>
   );
 }
