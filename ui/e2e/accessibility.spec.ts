@@ -31,7 +31,7 @@ const PAGES: [path: string, text: string, link?: string | RegExp][] = [
   ['kv/shop/?tab=history', 'shop/db/url'],
   ['kv/?tab=rules', 'shop/'],
   ['kv/?tab=schemas', 'limits/'],
-  ['kv/?tab=gitops', 'update key'],
+  ['gitops', 'update key'],
   [SETTINGS, 'Valid JSON'],
   ['kv/shop/leader/edit', 'shop-leader'],
   ['search?q=shop', 'shop/db/url'],
@@ -45,9 +45,9 @@ const PAGES: [path: string, text: string, link?: string | RegExp][] = [
   ['capacity', 'No services are watched'],
   ['metrics', 'Throughput'],
   ['federation', 'is not federated'],
-  ['edge', 'konsulctl edge set'],
-  ['edge/devices', 'konsulctl device set'],
-  ['edge/rollouts', 'konsulctl rollout set.'],
+  ['edge', 'No edge nodes'],
+  ['edge/devices', 'No devices'],
+  ['edge/rollouts', 'No rollouts'],
   ['acls/tokens', 'shop-reader'],
   ['acls/tokens', 'Denied', /^shop-reader/],
   ['acls/roles', 'shop-support'],
@@ -58,6 +58,7 @@ const PAGES: [path: string, text: string, link?: string | RegExp][] = [
   ['namespaces', 'Builtin Default Namespace'],
   ['segments', 'No segments'],
   ['usage/budgets', 'No budgets'],
+  ['backups', 'No scheduled backup is known'],
   ['chaos', 'leader-kill'],
   ['chaos', 'kill-leader', 'leader-kill'],
   ['../api', 'Conventions'],
@@ -76,6 +77,11 @@ const DIALOGS: [path: string, button: string | RegExp][] = [
   [`${SETTINGS}?tab=history`, /^Roll back to index/],
   ['sessions', 'Invalidate shop-leader'],
   ['events', 'Fire an event'],
+  ['alerts', 'Create rule'],
+  ['alerts', 'Create destination'],
+  ['remediation', 'Create policy'],
+  ['edge', 'Create edge node'],
+  ['backups', 'Download snapshot'],
 ];
 
 for (const [path, text, name] of PAGES) {
@@ -92,6 +98,7 @@ for (const [path, text, name] of PAGES) {
 test('the pages above include every section', async ({ page }) => {
   await page.goto('overview');
   await settle(page);
+  await page.getByText('Chaos results').waitFor({ state: 'attached' }); // Needs the permissions.
   const links = await page.getByRole('navigation', { name: 'Main' }).locator('a').all();
   const sections = await Promise.all(links.map((a) => a.getAttribute('href')));
   expect(sections.length).toBeGreaterThan(0);

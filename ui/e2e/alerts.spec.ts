@@ -2,7 +2,7 @@
 import { until, type Agent } from './support/agent';
 import { audit } from './support/audit';
 import { expect, test } from './support/fixtures';
-import { button, dialog, link, list, row, table } from './support/ui';
+import { button, dialog, link, list, row, table, textbox } from './support/ui';
 
 let agent: Agent;
 
@@ -50,4 +50,47 @@ test('an alert leads to its likely cause, and can be silenced', async ({ page })
   await button(table(page, 'Silences'), /^Remove/).click();
   await button(dialog(page), 'Remove').click();
   await expect(alert).not.toContainText('Silenced');
+});
+
+test('a rule is created, edited and deleted in a form', async ({ page }) => {
+  await page.goto(`${agent.url}/ui/dc1/alerts`);
+  await button(page, 'Create rule').click();
+  await textbox(page, 'Name').fill('slow');
+  await textbox(page, 'Service').fill('misspelt');
+  await textbox(page, 'For').fill('1d');
+  await expect(dialog(page)).toContainText('No service named misspelt');
+  await button(page, 'Create').click();
+  await button(page, 'Edit rule slow').click();
+  await textbox(page, 'Threshold').fill('3');
+  await button(page, 'Save').click();
+  await expect(table(page, 'Rules')).toContainText('misspelt31d');
+  await button(page, 'Delete rule slow').click();
+  await button(dialog(page), 'Delete').click();
+  await expect(table(page, 'Rules')).not.toContainText('slow');
+});
+
+test('a destination is created, edited and deleted in a form', async ({ page }) => {
+  // It serves only queries, so the server sends it nothing.
+  const URL = `http://${agent.host}:9090`;
+  await page.goto(`${agent.url}/ui/dc1/alerts`);
+  await button(page, 'Create destination').click();
+  await textbox(page, 'Name').fill('prom');
+  await dialog(page).getByLabel('Type').selectOption('prometheus');
+  await textbox(page, 'URL').fill(URL);
+  await textbox(page, 'Services').fill('shop*');
+  await button(page, 'Create').click();
+  await button(page, 'Edit destination prom').click();
+  await textbox(page, 'URL').fill(`${URL}/v2`);
+  await button(page, 'Save').click();
+  await expect(dialog(page).getByRole('alert')).toContainText('Save without a secret');
+  await audit(page);
+  for (const name of [/without a secret/, /without a CA/])
+    await page.getByRole('checkbox', { name }).check();
+  await button(page, 'Save').click();
+  await expect(dialog(page)).toBeHidden();
+  expect(await agent.get('/v1/alert/destinations')).toMatchObject([{ Services: ['shop*'] }]);
+  await page.reload();
+  await button(page, 'Delete destination prom').click();
+  await button(dialog(page), 'Delete').click();
+  await expect(page.getByText('No destinations')).toBeVisible();
 });

@@ -96,3 +96,24 @@ test('a run is previewed, approved and cancelled; remediation stops', async ({ p
   await button(dialog(page), 'Resume').click();
   await expect(page.getByRole('alert')).toBeHidden();
 });
+
+test('a policy is created, edited and deleted in a form', async ({ page }) => {
+  const path = '/v1/remediation/policy/undo';
+  await page.goto(`${agent.url}/ui/dc1/remediation`);
+  await button(page, 'Create policy').click();
+  await textbox(page, 'Name').fill('undo');
+  await textbox(page, 'Service').fill('shop');
+  await button(page, 'Create').click();
+  await expect(table(page, 'Policies')).toContainText('rollback, verify');
+  await agent.put(path, { ...(await agent.get<object>(path)), MaxFailures: 9 });
+  await page.reload();
+  await button(page, 'Edit policy undo').click();
+  await textbox(page, 'Cooldown').fill('1d');
+  await button(page, 'Save').click();
+  await expect(dialog(page)).toBeHidden();
+  expect(await agent.get(path)).toMatchObject({ Cooldown: '24h', MaxFailures: 9, DryRun: true });
+  await page.reload();
+  await button(page, 'Delete policy undo').click();
+  await button(dialog(page), 'Delete').click();
+  await expect(button(page, 'Edit policy undo')).toBeHidden();
+});

@@ -262,7 +262,7 @@ test.describe('with few permissions', () => {
     }
     const reader = await west.createToken('reader', 'service "mine" { policy = "read" }');
     await logIn(page, reader.SecretID);
-    await button(page, 'Save').click();
-    await expect(page.getByRole('alert')).toContainText('service:write');
+    await expect(page.getByText('Your token lacks service:write on "mine".')).toBeVisible();
+    await expect(button(page, 'Save')).toBeDisabled();
   });
 });

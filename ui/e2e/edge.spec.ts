@@ -52,3 +52,28 @@ test('a rollout is paused, and a device edited', async ({ page }) => {
   expect(await agent.get(DEVICE)).toMatchObject({ ...FIELDS, Desired: { interval: 60 } });
   await audit(page);
 });
+
+test('an edge node is created, edited and deleted in a form', async ({ page }) => {
+  await page.goto(`${agent.url}/ui/dc1/edge`);
+  await button(page, 'Create edge node').click();
+  await textbox(page, 'Name').fill('depot');
+  await textbox(page, 'KV prefixes').fill('config/');
+  await button(page, 'Create').click();
+  await textbox(page, 'Server URLs').fill(agent.url);
+  await button(page, 'Create token').click();
+  await expect(dialog(page)).toContainText('konsul-edge.');
+  await audit(page);
+  await button(page, 'Done').click();
+  await button(page, 'Edit edge node depot').click();
+  await textbox(page, 'Heartbeat').fill('1m');
+  await button(page, 'Save').click();
+  await expect(dialog(page)).toBeHidden();
+  expect(await agent.get('/v1/edge/node/depot')).toMatchObject({
+    Prefixes: ['config/'],
+    Heartbeat: '1m',
+  });
+  await page.reload();
+  await button(page, 'Delete edge node depot').click();
+  await button(dialog(page), 'Delete').click();
+  await expect(link(page, 'depot')).toBeHidden();
+});

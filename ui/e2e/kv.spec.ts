@@ -68,7 +68,7 @@ for (const [choice, result] of [
 
 test.describe(() => {
   test.use({ token: '' });
-  test('a denied save keeps the draft through a new login', async ({ page, agent, guard }) => {
+  test('a read-only token keeps its draft through a new login', async ({ page, agent, guard }) => {
     guard.allowStatus(403);
     guard.allowStatus(409, '/v1/txn');
     await agent.write({ 'denied/key': 'old' });
@@ -76,8 +76,8 @@ test.describe(() => {
     await page.goto('kv/denied/key/edit');
     await logIn(page, reader.SecretID);
     await edit(value(page), 'my draft');
-    await button(page, 'Save').click();
-    await expect(page.getByRole('alert')).toContainText(/Could not save.*Permission denied/);
+    await expect(page.getByText('Your token lacks key:write on "denied/key".')).toBeVisible();
+    await expect(button(page, 'Save')).toBeDisabled();
     await expect(value(page)).toHaveText('my draft');
     expect(await agent.tree('denied/')).toEqual({ 'denied/key': 'old' });
 

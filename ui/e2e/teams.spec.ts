@@ -162,8 +162,13 @@ test("a team's token starts in its namespace, and sees its limits", async ({
   await logIn(page, robot.SecretID);
   await expect(page).toHaveURL(/ns=search/);
   await expect(link(page, 'index').last()).toBeVisible();
-  await openSection(page, 'Segments');
-  await expect(page.getByText('The token belongs to the namespace search')).toBeVisible();
+  await link(page, 'Access control').click();
+  await expect(link(page, 'Your permissions')).toBeVisible();
+  await expect(page.getByLabel('Sidebar').getByText('Segments')).toHaveCount(0);
+  await picker(page).selectOption('default');
+  await link(page, 'Access control').click();
+  await expect(page).toHaveURL('acls/effective?ns=default');
+  await picker(page).selectOption('search');
 
   await link(page, 'Key/Value').click();
   await agent.put('/v1/namespace/search', { Suspended: true });
@@ -262,7 +267,7 @@ test.describe(() => {
     await expect(textbox(page, 'Value')).toHaveText('1');
     await expect(page).toHaveURL('kv/welcome/edit?ns=sso');
     expect(await page.evaluate(() => Object.keys(sessionStorage))).toEqual(['konsul.token']);
-    await openSection(page, 'Access control');
+    await link(page.getByLabel('Sidebar'), 'Access control').click();
     await link(page, 'Your permissions').click();
     await expect(row(page, 'Effective roles', 'admin')).toContainText('sso-admins');
 
