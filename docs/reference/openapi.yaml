@@ -158,6 +158,7 @@ paths:
         description: The value, at most 512 KiB.
         content:
           application/octet-stream:
+            schema: {type: string, format: binary}
             examples:
               stored: {value: hello}
               limit: {value: '1'}
@@ -493,6 +494,7 @@ paths:
       operationId: historyRulePut
       summary: 'Enable KV history for a prefix, or change its limits.'
       x-permission: operator:write
+      description: Outside the default namespace, `acl:write` in the namespace with `key:write` on the whole prefix also suffices.
       parameters:
         - $ref: '#/components/parameters/ns'
         - {name: prefix, in: query, required: true, description: The prefix; empty for all keys. It may not overlap another rule's., schema: {type: string}, example: versioned/}
@@ -524,6 +526,7 @@ paths:
       operationId: historyRuleDelete
       summary: Disable KV history for a prefix and delete its history.
       x-permission: operator:write
+      description: Outside the default namespace, `acl:write` in the namespace with `key:write` on the whole prefix also suffices.
       parameters:
         - $ref: '#/components/parameters/ns'
         - {name: prefix, in: query, required: true, description: The rule's exact prefix., schema: {type: string}, example: scratch/}
@@ -983,7 +986,9 @@ paths:
           description: A gzip-compressed tar with meta.json, state.bin and SHA256SUMS; docs/internals/formats/archive.md.
           headers: *readHeaders
           content:
-            application/x-gzip: {}
+            application/x-gzip: {schema: {type: string, format: binary}}
+            # For generators that do not know gzip, and would decode the archive as text.
+            application/octet-stream: {schema: {type: string, format: binary}}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
         default: {$ref: '#/components/responses/Error'}
@@ -1002,12 +1007,16 @@ paths:
         description: An archive of any size. Verified before anything is changed.
         content:
           application/x-gzip:
+            schema: {type: string, format: binary}
             examples:
               no-archive: {value: hello}
+          application/octet-stream: {schema: {type: string, format: binary}}
       responses:
         '200':
           description: Restored (empty body), or the changes found by a dry run.
           content:
+            # First, because some generators parse every response as the first type.
+            application/octet-stream: {schema: {type: string, format: binary, maxLength: 0}}
             application/json:
               schema: {$ref: '#/components/schemas/SnapshotDiff'}
               examples:
@@ -1295,6 +1304,7 @@ paths:
         description: The payload.
         content:
           application/octet-stream:
+            schema: {type: string, format: binary}
             examples:
               fired: {value: hi}
       responses:
@@ -3882,10 +3892,10 @@ paths:
         - $ref: '#/components/parameters/ns'
         - {name: format, in: query, description: '`text` returns only the status.', schema: {type: string}, example: text}
       responses:
-        '200': {description: All checks pass., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
-        '404': {description: This agent has no such service., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
-        '429': {description: A check is in the warning state., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
-        '503': {description: A check is critical or maintenance mode is enabled., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
+        '200': {description: All checks pass., content: {application/json: {schema: {type: object}}, text/plain: {schema: {type: string}}}}
+        '404': {description: This agent has no such service., content: {application/json: {schema: {type: object}}, text/plain: {schema: {type: string}}}}
+        '429': {description: A check is in the warning state., content: {application/json: {schema: {type: object}}, text/plain: {schema: {type: string}}}}
+        '503': {description: A check is critical or maintenance mode is enabled., content: {application/json: {schema: {type: object}}, text/plain: {schema: {type: string}}}}
         '500': {$ref: '#/components/responses/ServerError'}
         default: {$ref: '#/components/responses/Error'}
       x-tried:
@@ -3906,10 +3916,10 @@ paths:
         - $ref: '#/components/parameters/ns'
         - {name: format, in: query, description: '`text` returns only the status.', schema: {type: string}, example: text}
       responses:
-        '200': {description: All checks pass., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
-        '404': {description: This agent has no such service., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
-        '429': {description: A check is in the warning state., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
-        '503': {description: A check is critical or maintenance mode is enabled., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
+        '200': {description: All checks pass., content: {application/json: {schema: {type: array, items: {type: object}}}, text/plain: {schema: {type: string}}}}
+        '404': {description: This agent has no such service., content: {application/json: {schema: {type: array, items: {type: object}}}, text/plain: {schema: {type: string}}}}
+        '429': {description: A check is in the warning state., content: {application/json: {schema: {type: array, items: {type: object}}}, text/plain: {schema: {type: string}}}}
+        '503': {description: A check is critical or maintenance mode is enabled., content: {application/json: {schema: {type: array, items: {type: object}}}, text/plain: {schema: {type: string}}}}
         '500': {$ref: '#/components/responses/ServerError'}
         default: {$ref: '#/components/responses/Error'}
       x-tried:
@@ -4841,7 +4851,7 @@ paths:
 
   /v1/cluster/leave/{server}:
     parameters:
-      - {name: server, in: path, required: true, description: 'Server ID, name or address.', schema: {type: string}}
+      - {name: server, x-go-name: ServerName, in: path, required: true, description: 'Server ID, name or address.', schema: {type: string}}
       - $ref: '#/components/parameters/dc'
       - $ref: '#/components/parameters/pretty'
     post:
@@ -5791,12 +5801,13 @@ paths:
 
   /v1/timeline/{service}:
     parameters:
-      - {name: service, in: path, required: true, description: The name of the service., schema: {type: string}, example: web}
+      - {name: service, in: path, required: true, description: 'The name of the service, or `*` for the whole namespace.', schema: {type: string}, example: web}
     get:
       tags: [timeline]
       operationId: timelineRead
       summary: 'List the changes around a service, and rank the causes of its last failure.'
       x-permission: service:read
+      description: '`*` returns all changes of the namespace, with an empty `Service`, no failure (`Failure.Index` is 0) and no `Causes`. It returns 400 with `at`, or for a caller that network segments restrict.'
       parameters:
         - {name: since, in: query, description: 'How far to look back; 24h by default.', schema: {type: string}, example: 1h}
         - {name: limit, in: query, description: 'The number of changes; 100 by default.', schema: {type: integer, minimum: 1, maximum: 1000}, example: 10}
@@ -10020,7 +10031,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/PortalService'}
-              examples: {portalService: {value: {"Name":"shop","Owner":"","System":"","Lifecycle":"","Type":"","Description":"","Repository":"","Runbook":"","APIDocs":"","Page":"","Tags":[],"DependsOn":["db"],"Instances":1,"Healthy":1,"Unchecked":1,"Nodes":1,"HasEntry":false,"InMesh":false,"HasIntentions":false,"HasKeys":false,"HasSchema":false,"Idle":false,"Rules":4,"Failed":[{"Rule":"owner","Fix":"Name the team: `konsulctl catalog set -owner=TEAM SERVICE`, or the meta key owner."},{"Rule":"health-check","Fix":"Register every instance with an HTTP, TCP, gRPC, database or TTL check of its own."},{"Rule":"two-nodes","Fix":"Run instances on at least two nodes."}]}}}
+              examples: {portalService: {value: {"Name":"shop","Owner":"","System":"","Lifecycle":"","Type":"","Description":"","Repository":"","Runbook":"","APIDocs":"","Page":"","Tags":[],"DependsOn":["db"],"Instances":1,"Healthy":1,"Unchecked":1,"Nodes":1,"HasEntry":false,"InMesh":false,"HasIntentions":false,"HasKeys":false,"HasSchema":false,"Idle":false,"Rules":4,"Failed":[{"Rule":"owner","Fix":"Name the team: `konsulctl catalog profile write -owner=TEAM SERVICE`, or the meta key owner."},{"Rule":"health-check","Fix":"Register every instance with an HTTP, TCP, gRPC, database or TTL check of its own."},{"Rule":"two-nodes","Fix":"Run instances on at least two nodes."}]}}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '404':
           description: It has no instance and no catalog entry.
@@ -10066,7 +10077,7 @@ components:
     history_time: {name: time, in: query, description: 'The time, inclusive.', schema: {type: string, format: date-time}}
     service_id: {name: id, in: path, required: true, description: Local service ID., schema: {type: string}}
     check_id: {name: id, in: path, required: true, description: Local check ID., schema: {type: string}}
-    session: {name: id, in: path, required: true, description: Session ID., schema: {type: string, format: uuid}}
+    session: {name: id, x-go-name: SessionID, in: path, required: true, description: Session ID., schema: {type: string, format: uuid}}
   responses:
     Error:
       description: 'Any other error: 400 for a malformed request, 403 for a denial, 406 for an unsupported API version, 429 at a limit, or 500.'
@@ -10305,6 +10316,120 @@ components:
         EnableTagOverride: {type: boolean}
         Check: {$ref: '#/components/schemas/CheckDefinition'}
         Checks: {type: [array, 'null'], items: {$ref: '#/components/schemas/CheckDefinition'}}
+        Kind: {type: string, description: 'connect-proxy, mesh-gateway, terminating-gateway, ingress-gateway or api-gateway. Empty for other services.'}
+        Ports: {type: [array, 'null'], items: {$ref: '#/components/schemas/NamedPort'}}
+        Locality: {$ref: '#/components/schemas/Locality'}
+        Proxy: {$ref: '#/components/schemas/ProxyDefinition'}
+        Connect: {$ref: '#/components/schemas/ConnectDefinition'}
+    NamedPort:
+      type: object
+      required: [Name, Port]
+      properties:
+        Name: {type: string}
+        Port: {type: integer}
+        Default: {type: boolean, description: Whether this is the service's Port.}
+    Locality:
+      type: object
+      properties:
+        Region: {type: string}
+        Zone: {type: string}
+    ConnectDefinition:
+      type: object
+      properties:
+        Native: {type: boolean, description: The service joins the mesh without a proxy.}
+        SidecarService: {$ref: '#/components/schemas/SidecarDefinition'}
+    SidecarDefinition:
+      type: object
+      description: A proxy that is registered and deregistered with its service. An empty object selects all defaults.
+      properties:
+        Name: {type: string, description: Defaults to the service's name with the suffix -sidecar-proxy.}
+        Kind: {type: string, description: Defaults to connect-proxy.}
+        Tags: {$ref: '#/components/schemas/Names'}
+        Address: {type: string}
+        Port: {type: integer, description: Defaults to a free port of the agent's sidecar range.}
+        SocketPath: {type: string}
+        TaggedAddresses: {type: [object, 'null']}
+        Meta: {$ref: '#/components/schemas/Texts'}
+        Weights: {type: [object, 'null'], properties: {Passing: {type: integer}, Warning: {type: integer}}}
+        EnableTagOverride: {type: boolean}
+        Locality: {$ref: '#/components/schemas/Locality'}
+        Check: {$ref: '#/components/schemas/CheckDefinition'}
+        Checks: {type: [array, 'null'], items: {$ref: '#/components/schemas/CheckDefinition'}}
+        Proxy: {$ref: '#/components/schemas/ProxyDefinition'}
+    ProxyDefinition:
+      type: object
+      description: The settings of a proxy or gateway. A sidecar's destination and local service default to its service.
+      properties:
+        DestinationServiceName: {type: string}
+        DestinationServiceID: {type: string}
+        LocalServiceAddress: {type: string}
+        LocalServicePort: {type: integer}
+        LocalServiceSocketPath: {type: string}
+        Mode: {type: string, description: direct or transparent.}
+        MutualTLSMode: {type: string}
+        Config: {type: object, additionalProperties: {}}
+        Upstreams: {type: array, items: {$ref: '#/components/schemas/UpstreamDefinition'}}
+        MeshGateway: {$ref: '#/components/schemas/MeshGatewayConfig'}
+        Expose: {$ref: '#/components/schemas/ExposeConfig'}
+        TransparentProxy: {$ref: '#/components/schemas/TransparentProxyConfig'}
+        AccessLogs: {$ref: '#/components/schemas/AccessLogsConfig'}
+        EnvoyExtensions: {type: array, items: {$ref: '#/components/schemas/EnvoyExtension'}}
+    UpstreamDefinition:
+      type: object
+      required: [DestinationName]
+      properties:
+        DestinationType: {type: string, description: 'service (the default) or prepared_query.'}
+        DestinationName: {type: string}
+        DestinationNamespace: {type: string}
+        DestinationPartition: {type: string, description: Only default.}
+        DestinationPeer: {type: string}
+        Datacenter: {type: string}
+        LocalBindAddress: {type: string}
+        LocalBindPort: {type: integer, description: 'This or LocalBindSocketPath is required, except in transparent mode.'}
+        LocalBindSocketPath: {type: string}
+        LocalBindSocketMode: {type: string}
+        Config: {type: object, additionalProperties: {}}
+        MeshGateway: {$ref: '#/components/schemas/MeshGatewayConfig'}
+    MeshGatewayConfig:
+      type: object
+      properties:
+        Mode: {type: string, description: 'none, local or remote.'}
+    ExposeConfig:
+      type: object
+      properties:
+        Checks: {type: boolean}
+        Paths: {type: array, items: {$ref: '#/components/schemas/ExposePath'}}
+    ExposePath:
+      type: object
+      required: [Path, ListenerPort]
+      properties:
+        Path: {type: string}
+        ListenerPort: {type: integer}
+        LocalPathPort: {type: integer}
+        Protocol: {type: string, description: http or http2.}
+    TransparentProxyConfig:
+      type: object
+      properties:
+        OutboundListenerPort: {type: integer}
+        DialedDirectly: {type: boolean}
+    AccessLogsConfig:
+      type: object
+      properties:
+        Enabled: {type: boolean}
+        DisableListenerLogs: {type: boolean}
+        Type: {type: string}
+        Path: {type: string}
+        JSONFormat: {type: string}
+        TextFormat: {type: string}
+    EnvoyExtension:
+      type: object
+      description: Stored but not applied. A required extension and builtin/ext-authz are rejected.
+      properties:
+        Name: {type: string}
+        Required: {type: boolean}
+        Arguments: {type: object, additionalProperties: {}}
+        ConsulVersion: {type: string}
+        EnvoyVersion: {type: string}
     DeregisterRequest:
       type: object
       required: [Node]
@@ -11153,7 +11278,7 @@ components:
         Interval: {type: string}
         Timeout: {type: string}
         ExposedPort: {type: integer}
-        Definition: {type: object, additionalProperties: {}}
+        Definition: {title: ExternalDefinition, type: object, additionalProperties: {}}
         CreateIndex: {type: integer, format: uint64}
         ModifyIndex: {type: integer, format: uint64}
     CheckDefinition:
@@ -11168,6 +11293,7 @@ components:
         HTTP: {type: string}
         Method: {type: string}
         Body: {type: string}
+        Header: {type: object, additionalProperties: {type: array, items: {type: string}}}
         TCP: {type: string}
         Interval: {type: integer, format: uint64}
         Timeout: {type: integer, format: uint64}
@@ -11185,9 +11311,11 @@ components:
         GRPCUseTLS: {type: boolean}
         TCPUseTLS: {type: boolean}
         H2PING: {type: string}
+        H2PingUseTLS: {type: boolean, description: Defaults to true.}
         TLSSkipVerify: {type: boolean}
         TLSServerName: {type: string, description: Name to verify the certificate against. Defaults to the host.}
         DockerContainerID: {type: string, description: The container in which Args run.}
+        CheckID: {type: string, description: Takes precedence over ID.}
         AliasNamespace: {type: string, description: The namespace of AliasService. Defaults to that of the check.}
         PostgreSQL: {type: string, description: 'Like the other databases and brokers, HOST or HOST:PORT.'}
         MySQL: {type: string}

@@ -16,3 +16,8 @@ actions:
     remove: true
   - target: $.components.schemas.PreparedQuery.properties.Service.properties.Failover.properties.Targets.items.properties.Service
     remove: true
+  # Pointers, because an empty sidecar and `false` differ from an omitted field.
+  - target: $.components.schemas.ConnectDefinition.properties.SidecarService
+    update: {x-go-type-skip-optional-pointer: false}
+  - target: $.components.schemas.CheckDefinition.properties.H2PingUseTLS
+    update: {x-go-type-skip-optional-pointer: false}

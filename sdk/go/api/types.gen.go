@@ -81,6 +81,16 @@ const (
 	TxnOpSessionVerbDelete TxnOpSessionVerb = "delete"
 )
 
+// AccessLogsConfig defines model for AccessLogsConfig.
+type AccessLogsConfig struct {
+	DisableListenerLogs bool   `json:"DisableListenerLogs,omitzero"`
+	Enabled             bool   `json:"Enabled,omitzero"`
+	JSONFormat          string `json:"JSONFormat,omitzero"`
+	Path                string `json:"Path,omitzero"`
+	TextFormat          string `json:"TextFormat,omitzero"`
+	Type                string `json:"Type,omitzero"`
+}
+
 // AclAssignment defines model for AclAssignment.
 type AclAssignment struct {
 	// AccessorID Missing when empty.
@@ -1023,8 +1033,11 @@ type CheckDefinition struct {
 	AliasService   string `json:"AliasService,omitzero"`
 
 	// Args The program and its arguments.
-	Args                           []string `json:"Args,omitzero"`
-	Body                           string   `json:"Body,omitzero"`
+	Args []string `json:"Args,omitzero"`
+	Body string   `json:"Body,omitzero"`
+
+	// CheckID Takes precedence over ID.
+	CheckID                        string   `json:"CheckID,omitzero"`
 	CriticalTags                   []string `json:"CriticalTags,omitzero"`
 	Database                       string   `json:"Database,omitzero"`
 	DeregisterCriticalServiceAfter uint64   `json:"DeregisterCriticalServiceAfter,omitzero"`
@@ -1046,7 +1059,11 @@ type CheckDefinition struct {
 	GRPC       string `json:"GRPC,omitzero"`
 	GRPCUseTLS bool   `json:"GRPCUseTLS,omitzero"`
 	H2PING     string `json:"H2PING,omitzero"`
-	HTTP       string `json:"HTTP,omitzero"`
+
+	// H2PingUseTLS Defaults to true.
+	H2PingUseTLS *bool               `json:"H2PingUseTLS,omitzero"`
+	HTTP         string              `json:"HTTP,omitzero"`
+	Header       map[string][]string `json:"Header,omitzero"`
 
 	// ID Defaults to the name.
 	ID       string `json:"ID,omitzero"`
@@ -1173,6 +1190,15 @@ type ClusterStatus struct {
 
 // ClusterStatusState defines model for ClusterStatus.State.
 type ClusterStatusState string
+
+// ConnectDefinition defines model for ConnectDefinition.
+type ConnectDefinition struct {
+	// Native The service joins the mesh without a proxy.
+	Native bool `json:"Native,omitzero"`
+
+	// SidecarService A proxy that is registered and deregistered with its service. An empty object selects all defaults.
+	SidecarService *SidecarDefinition `json:"SidecarService,omitzero"`
+}
 
 // Coordinate Network coordinate in seconds; the distance between two estimates the round-trip time.
 type Coordinate struct {
@@ -1307,6 +1333,15 @@ type EdgeNode struct {
 	} `json:"Status,omitzero"`
 }
 
+// EnvoyExtension Stored but not applied. A required extension and builtin/ext-authz are rejected.
+type EnvoyExtension struct {
+	Arguments     map[string]any `json:"Arguments,omitzero"`
+	ConsulVersion string         `json:"ConsulVersion,omitzero"`
+	EnvoyVersion  string         `json:"EnvoyVersion,omitzero"`
+	Name          string         `json:"Name,omitzero"`
+	Required      bool           `json:"Required,omitzero"`
+}
+
 // Event defines model for Event.
 type Event struct {
 	ID            string `json:"ID,omitzero"`
@@ -1342,6 +1377,22 @@ type Explanation struct {
 	Returned  bool     `json:"Returned,omitzero"`
 	ServiceID string   `json:"ServiceID,omitzero"`
 	Why       []string `json:"Why,omitzero"`
+}
+
+// ExposeConfig defines model for ExposeConfig.
+type ExposeConfig struct {
+	Checks bool         `json:"Checks,omitzero"`
+	Paths  []ExposePath `json:"Paths,omitzero"`
+}
+
+// ExposePath defines model for ExposePath.
+type ExposePath struct {
+	ListenerPort  int    `json:"ListenerPort"`
+	LocalPathPort int    `json:"LocalPathPort,omitzero"`
+	Path          string `json:"Path"`
+
+	// Protocol http or http2.
+	Protocol string `json:"Protocol,omitzero"`
 }
 
 // GossipKey defines model for GossipKey.
@@ -1635,11 +1686,23 @@ type KvSchemaVerdict struct {
 	} `json:"Violations,omitzero"`
 }
 
+// Locality defines model for Locality.
+type Locality struct {
+	Region string `json:"Region,omitzero"`
+	Zone   string `json:"Zone,omitzero"`
+}
+
 // Member defines model for Member.
 type Member struct {
 	Address string `json:"Address"`
 	ID      NodeId `json:"ID"`
 	Node    string `json:"Node"`
+}
+
+// MeshGatewayConfig defines model for MeshGatewayConfig.
+type MeshGatewayConfig struct {
+	// Mode none, local or remote.
+	Mode string `json:"Mode,omitzero"`
 }
 
 // Metric defines model for Metric.
@@ -1662,6 +1725,14 @@ type Metrics struct {
 	Points    []Metric `json:"Points"`
 	Samples   []Metric `json:"Samples"`
 	Timestamp string   `json:"Timestamp"`
+}
+
+// NamedPort defines model for NamedPort.
+type NamedPort struct {
+	// Default Whether this is the service's Port.
+	Default bool   `json:"Default,omitzero"`
+	Name    string `json:"Name"`
+	Port    int    `json:"Port"`
 }
 
 // Names defines model for Names.
@@ -1851,6 +1922,26 @@ type PreparedQueryRequest struct {
 	// Template docs/reference/api/query.md
 	Template map[string]any `json:"Template,omitzero"`
 	Token    string         `json:"Token,omitzero"`
+}
+
+// ProxyDefinition The settings of a proxy or gateway. A sidecar's destination and local service default to its service.
+type ProxyDefinition struct {
+	AccessLogs             AccessLogsConfig  `json:"AccessLogs,omitzero"`
+	Config                 map[string]any    `json:"Config,omitzero"`
+	DestinationServiceID   string            `json:"DestinationServiceID,omitzero"`
+	DestinationServiceName string            `json:"DestinationServiceName,omitzero"`
+	EnvoyExtensions        []EnvoyExtension  `json:"EnvoyExtensions,omitzero"`
+	Expose                 ExposeConfig      `json:"Expose,omitzero"`
+	LocalServiceAddress    string            `json:"LocalServiceAddress,omitzero"`
+	LocalServicePort       int               `json:"LocalServicePort,omitzero"`
+	LocalServiceSocketPath string            `json:"LocalServiceSocketPath,omitzero"`
+	MeshGateway            MeshGatewayConfig `json:"MeshGateway,omitzero"`
+
+	// Mode direct or transparent.
+	Mode             string                 `json:"Mode,omitzero"`
+	MutualTLSMode    string                 `json:"MutualTLSMode,omitzero"`
+	TransparentProxy TransparentProxyConfig `json:"TransparentProxy,omitzero"`
+	Upstreams        []UpstreamDefinition   `json:"Upstreams,omitzero"`
 }
 
 // ProxyReport defines model for ProxyReport.
@@ -2170,16 +2261,25 @@ type ServiceDefinition struct {
 	Address           string            `json:"Address,omitzero"`
 	Check             CheckDefinition   `json:"Check,omitzero"`
 	Checks            []CheckDefinition `json:"Checks,omitzero"`
+	Connect           ConnectDefinition `json:"Connect,omitzero"`
 	EnableTagOverride bool              `json:"EnableTagOverride,omitzero"`
 
 	// ID Defaults to the name.
-	ID              string         `json:"ID,omitzero"`
-	Meta            Texts          `json:"Meta,omitzero"`
-	Name            string         `json:"Name"`
-	Port            int            `json:"Port,omitzero"`
-	SocketPath      string         `json:"SocketPath,omitzero"`
-	TaggedAddresses map[string]any `json:"TaggedAddresses,omitzero"`
-	Tags            Names          `json:"Tags,omitzero"`
+	ID string `json:"ID,omitzero"`
+
+	// Kind connect-proxy, mesh-gateway, terminating-gateway, ingress-gateway or api-gateway. Empty for other services.
+	Kind     string      `json:"Kind,omitzero"`
+	Locality Locality    `json:"Locality,omitzero"`
+	Meta     Texts       `json:"Meta,omitzero"`
+	Name     string      `json:"Name"`
+	Port     int         `json:"Port,omitzero"`
+	Ports    []NamedPort `json:"Ports,omitzero"`
+
+	// Proxy The settings of a proxy or gateway. A sidecar's destination and local service default to its service.
+	Proxy           ProxyDefinition `json:"Proxy,omitzero"`
+	SocketPath      string          `json:"SocketPath,omitzero"`
+	TaggedAddresses map[string]any  `json:"TaggedAddresses,omitzero"`
+	Tags            Names           `json:"Tags,omitzero"`
 	Weights         struct {
 		Passing int `json:"Passing,omitzero"`
 		Warning int `json:"Warning,omitzero"`
@@ -2278,6 +2378,35 @@ type SessionRequest struct {
 
 // SessionRequestBehavior defines model for SessionRequest.Behavior.
 type SessionRequestBehavior string
+
+// SidecarDefinition A proxy that is registered and deregistered with its service. An empty object selects all defaults.
+type SidecarDefinition struct {
+	Address           string            `json:"Address,omitzero"`
+	Check             CheckDefinition   `json:"Check,omitzero"`
+	Checks            []CheckDefinition `json:"Checks,omitzero"`
+	EnableTagOverride bool              `json:"EnableTagOverride,omitzero"`
+
+	// Kind Defaults to connect-proxy.
+	Kind     string   `json:"Kind,omitzero"`
+	Locality Locality `json:"Locality,omitzero"`
+	Meta     Texts    `json:"Meta,omitzero"`
+
+	// Name Defaults to the service's name with the suffix -sidecar-proxy.
+	Name string `json:"Name,omitzero"`
+
+	// Port Defaults to a free port of the agent's sidecar range.
+	Port int `json:"Port,omitzero"`
+
+	// Proxy The settings of a proxy or gateway. A sidecar's destination and local service default to its service.
+	Proxy           ProxyDefinition `json:"Proxy,omitzero"`
+	SocketPath      string          `json:"SocketPath,omitzero"`
+	TaggedAddresses map[string]any  `json:"TaggedAddresses,omitzero"`
+	Tags            Names           `json:"Tags,omitzero"`
+	Weights         struct {
+		Passing int `json:"Passing,omitzero"`
+		Warning int `json:"Warning,omitzero"`
+	} `json:"Weights,omitzero"`
+}
 
 // SnapshotCounts defines model for SnapshotCounts.
 type SnapshotCounts struct {
@@ -2419,6 +2548,12 @@ type TokenLimits struct {
 	Watches           uint64 `json:"Watches,omitzero"`
 }
 
+// TransparentProxyConfig defines model for TransparentProxyConfig.
+type TransparentProxyConfig struct {
+	DialedDirectly       bool `json:"DialedDirectly,omitzero"`
+	OutboundListenerPort int  `json:"OutboundListenerPort,omitzero"`
+}
+
 // TxnFailure defines model for TxnFailure.
 type TxnFailure struct {
 	OpIndex int    `json:"OpIndex"`
@@ -2471,3 +2606,25 @@ type TxnReply struct {
 
 // Unsigned defines model for Unsigned.
 type Unsigned = uint64
+
+// UpstreamDefinition defines model for UpstreamDefinition.
+type UpstreamDefinition struct {
+	Config               map[string]any `json:"Config,omitzero"`
+	Datacenter           string         `json:"Datacenter,omitzero"`
+	DestinationName      string         `json:"DestinationName"`
+	DestinationNamespace string         `json:"DestinationNamespace,omitzero"`
+
+	// DestinationPartition Only default.
+	DestinationPartition string `json:"DestinationPartition,omitzero"`
+	DestinationPeer      string `json:"DestinationPeer,omitzero"`
+
+	// DestinationType service (the default) or prepared_query.
+	DestinationType  string `json:"DestinationType,omitzero"`
+	LocalBindAddress string `json:"LocalBindAddress,omitzero"`
+
+	// LocalBindPort This or LocalBindSocketPath is required, except in transparent mode.
+	LocalBindPort       int               `json:"LocalBindPort,omitzero"`
+	LocalBindSocketMode string            `json:"LocalBindSocketMode,omitzero"`
+	LocalBindSocketPath string            `json:"LocalBindSocketPath,omitzero"`
+	MeshGateway         MeshGatewayConfig `json:"MeshGateway,omitzero"`
+}

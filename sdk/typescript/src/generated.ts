@@ -226,6 +226,126 @@ export interface components {
             EnableTagOverride?: boolean;
             Check?: components["schemas"]["CheckDefinition"];
             Checks?: components["schemas"]["CheckDefinition"][] | null;
+            /** connect-proxy, mesh-gateway, terminating-gateway, ingress-gateway or api-gateway. Empty for other services. */
+            Kind?: string;
+            Ports?: components["schemas"]["NamedPort"][] | null;
+            Locality?: components["schemas"]["Locality"];
+            Proxy?: components["schemas"]["ProxyDefinition"];
+            Connect?: components["schemas"]["ConnectDefinition"];
+        };
+        NamedPort: {
+            Name: string;
+            Port: number;
+            /** Whether this is the service's Port. */
+            Default?: boolean;
+        };
+        Locality: {
+            Region?: string;
+            Zone?: string;
+        };
+        ConnectDefinition: {
+            /** The service joins the mesh without a proxy. */
+            Native?: boolean;
+            SidecarService?: components["schemas"]["SidecarDefinition"];
+        };
+        /** A proxy that is registered and deregistered with its service. An empty object selects all defaults. */
+        SidecarDefinition: {
+            /** Defaults to the service's name with the suffix -sidecar-proxy. */
+            Name?: string;
+            /** Defaults to connect-proxy. */
+            Kind?: string;
+            Tags?: components["schemas"]["Names"];
+            Address?: string;
+            /** Defaults to a free port of the agent's sidecar range. */
+            Port?: number;
+            SocketPath?: string;
+            TaggedAddresses?: Record<string, unknown> | null;
+            Meta?: components["schemas"]["Texts"];
+            Weights?: {
+                Passing?: number;
+                Warning?: number;
+            } | null;
+            EnableTagOverride?: boolean;
+            Locality?: components["schemas"]["Locality"];
+            Check?: components["schemas"]["CheckDefinition"];
+            Checks?: components["schemas"]["CheckDefinition"][] | null;
+            Proxy?: components["schemas"]["ProxyDefinition"];
+        };
+        /** The settings of a proxy or gateway. A sidecar's destination and local service default to its service. */
+        ProxyDefinition: {
+            DestinationServiceName?: string;
+            DestinationServiceID?: string;
+            LocalServiceAddress?: string;
+            LocalServicePort?: number;
+            LocalServiceSocketPath?: string;
+            /** direct or transparent. */
+            Mode?: string;
+            MutualTLSMode?: string;
+            Config?: {
+                [key: string]: unknown;
+            };
+            Upstreams?: components["schemas"]["UpstreamDefinition"][];
+            MeshGateway?: components["schemas"]["MeshGatewayConfig"];
+            Expose?: components["schemas"]["ExposeConfig"];
+            TransparentProxy?: components["schemas"]["TransparentProxyConfig"];
+            AccessLogs?: components["schemas"]["AccessLogsConfig"];
+            EnvoyExtensions?: components["schemas"]["EnvoyExtension"][];
+        };
+        UpstreamDefinition: {
+            /** service (the default) or prepared_query. */
+            DestinationType?: string;
+            DestinationName: string;
+            DestinationNamespace?: string;
+            /** Only default. */
+            DestinationPartition?: string;
+            DestinationPeer?: string;
+            Datacenter?: string;
+            LocalBindAddress?: string;
+            /** This or LocalBindSocketPath is required, except in transparent mode. */
+            LocalBindPort?: number;
+            LocalBindSocketPath?: string;
+            LocalBindSocketMode?: string;
+            Config?: {
+                [key: string]: unknown;
+            };
+            MeshGateway?: components["schemas"]["MeshGatewayConfig"];
+        };
+        MeshGatewayConfig: {
+            /** none, local or remote. */
+            Mode?: string;
+        };
+        ExposeConfig: {
+            Checks?: boolean;
+            Paths?: components["schemas"]["ExposePath"][];
+        };
+        ExposePath: {
+            Path: string;
+            ListenerPort: number;
+            LocalPathPort?: number;
+            /** http or http2. */
+            Protocol?: string;
+        };
+        TransparentProxyConfig: {
+            OutboundListenerPort?: number;
+            DialedDirectly?: boolean;
+        };
+        AccessLogsConfig: {
+            Enabled?: boolean;
+            DisableListenerLogs?: boolean;
+            Type?: string;
+            Path?: string;
+            JSONFormat?: string;
+            TextFormat?: string;
+        };
+        /** Stored but not applied. A required extension and builtin/ext-authz are rejected. */
+        EnvoyExtension: {
+            Name?: string;
+            Required?: boolean;
+            Arguments?: {
+                [key: string]: unknown;
+            };
+            ConsulVersion?: string;
+            EnvoyVersion?: string;
         };
         DeregisterRequest: {
             Node: string;
@@ -1485,6 +1605,7 @@ export interface components {
             Interval?: string;
             Timeout?: string;
             ExposedPort?: number;
+            /** ExternalDefinition */
             Definition?: {
                 [key: string]: unknown;
             };
@@ -1509,6 +1630,9 @@ export interface components {
             HTTP?: string;
             Method?: string;
             Body?: string;
+            Header?: {
+                [key: string]: string[];
+            };
             TCP?: string;
             /** Format: uint64 */
             Interval?: string | bigint;
@@ -1532,11 +1656,15 @@ export interface components {
             GRPCUseTLS?: boolean;
             TCPUseTLS?: boolean;
             H2PING?: string;
+            /** Defaults to true. */
+            H2PingUseTLS?: boolean;
             TLSSkipVerify?: boolean;
             /** Name to verify the certificate against. Defaults to the host. */
             TLSServerName?: string;
             /** The container in which Args run. */
             DockerContainerID?: string;
+            /** Takes precedence over ID. */
+            CheckID?: string;
             /** The namespace of AliasService. Defaults to that of the check. */
             AliasNamespace?: string;
             /** Like the other databases and brokers, HOST or HOST:PORT. */
@@ -2412,7 +2540,9 @@ export const schemaShapes: Record<string, Shape> = {
     "Keyring": {"PrimaryKeys":{"*":true},"Keys":{"*":true},"NumNodes":true},
     "TxnOp": {"KV":"KvOp","Node":{"Node":"Node"},"Service":{"Service":"Service"},"Check":{"Check":"Check"}},
     "TxnReply": {"Results":{"KV":"KvEntry","Node":"Node","Service":"Service","Check":"Check"}},
-    "ServiceDefinition": {"Check":"CheckDefinition","Checks":"CheckDefinition"},
+    "ServiceDefinition": {"Check":"CheckDefinition","Checks":"CheckDefinition","Connect":"ConnectDefinition"},
+    "ConnectDefinition": {"SidecarService":"SidecarDefinition"},
+    "SidecarDefinition": {"Check":"CheckDefinition","Checks":"CheckDefinition"},
     "KvOp": {"Flags":true,"Index":true},
     "SnapshotDiff": {"SnapshotIndex":true},
     "RegisterRequest": {"Service":"Service"},

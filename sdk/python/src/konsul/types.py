@@ -208,6 +208,60 @@ class ServiceDefinitionWeights(TypedDict):
     Warning: NotRequired[int]
 
 
+class NamedPort(TypedDict):
+    Name: str
+    Port: int
+    Default: NotRequired[bool]
+    """Whether this is the service's Port."""
+
+
+class Locality(TypedDict):
+    Region: NotRequired[str]
+    Zone: NotRequired[str]
+
+
+class SidecarDefinitionWeights(TypedDict):
+    Passing: NotRequired[int]
+    Warning: NotRequired[int]
+
+
+class MeshGatewayConfig(TypedDict):
+    Mode: NotRequired[str]
+    """none, local or remote."""
+
+
+class ExposePath(TypedDict):
+    Path: str
+    ListenerPort: int
+    LocalPathPort: NotRequired[int]
+    Protocol: NotRequired[str]
+    """http or http2."""
+
+
+class TransparentProxyConfig(TypedDict):
+    OutboundListenerPort: NotRequired[int]
+    DialedDirectly: NotRequired[bool]
+
+
+class AccessLogsConfig(TypedDict):
+    Enabled: NotRequired[bool]
+    DisableListenerLogs: NotRequired[bool]
+    Type: NotRequired[str]
+    Path: NotRequired[str]
+    JSONFormat: NotRequired[str]
+    TextFormat: NotRequired[str]
+
+
+class EnvoyExtension(TypedDict):
+    """Stored but not applied. A required extension and builtin/ext-authz are rejected."""
+
+    Name: NotRequired[str]
+    Required: NotRequired[bool]
+    Arguments: NotRequired[dict[str, Any]]
+    ConsulVersion: NotRequired[str]
+    EnvoyVersion: NotRequired[str]
+
+
 class DeregisterRequest(TypedDict):
     Node: str
     ServiceID: NotRequired[str]
@@ -1419,6 +1473,7 @@ class CheckDefinition(TypedDict):
     HTTP: NotRequired[str]
     Method: NotRequired[str]
     Body: NotRequired[str]
+    Header: NotRequired[dict[str, list[str]]]
     TCP: NotRequired[str]
     Interval: NotRequired[int]
     Timeout: NotRequired[int]
@@ -1438,11 +1493,15 @@ class CheckDefinition(TypedDict):
     GRPCUseTLS: NotRequired[bool]
     TCPUseTLS: NotRequired[bool]
     H2PING: NotRequired[str]
+    H2PingUseTLS: NotRequired[bool]
+    """Defaults to true."""
     TLSSkipVerify: NotRequired[bool]
     TLSServerName: NotRequired[str]
     """Name to verify the certificate against. Defaults to the host."""
     DockerContainerID: NotRequired[str]
     """The container in which Args run."""
+    CheckID: NotRequired[str]
+    """Takes precedence over ID."""
     AliasNamespace: NotRequired[str]
     """The namespace of AliasService. Defaults to that of the check."""
     PostgreSQL: NotRequired[str]
@@ -2277,20 +2336,27 @@ class TxnReply(TypedDict):
     Errors: list[TxnFailure] | None
 
 
-class ServiceDefinition(TypedDict):
-    Name: str
-    ID: NotRequired[str]
-    """Defaults to the name."""
-    Tags: NotRequired[Names]
-    Address: NotRequired[str]
-    Port: NotRequired[int]
-    SocketPath: NotRequired[str]
-    TaggedAddresses: NotRequired[dict[str, Any] | None]
-    Meta: NotRequired[Texts]
-    Weights: NotRequired[ServiceDefinitionWeights | None]
-    EnableTagOverride: NotRequired[bool]
-    Check: NotRequired[CheckDefinition]
-    Checks: NotRequired[list[CheckDefinition] | None]
+class UpstreamDefinition(TypedDict):
+    DestinationType: NotRequired[str]
+    """service (the default) or prepared_query."""
+    DestinationName: str
+    DestinationNamespace: NotRequired[str]
+    DestinationPartition: NotRequired[str]
+    """Only default."""
+    DestinationPeer: NotRequired[str]
+    Datacenter: NotRequired[str]
+    LocalBindAddress: NotRequired[str]
+    LocalBindPort: NotRequired[int]
+    """This or LocalBindSocketPath is required, except in transparent mode."""
+    LocalBindSocketPath: NotRequired[str]
+    LocalBindSocketMode: NotRequired[str]
+    Config: NotRequired[dict[str, Any]]
+    MeshGateway: NotRequired[MeshGatewayConfig]
+
+
+class ExposeConfig(TypedDict):
+    Checks: NotRequired[bool]
+    Paths: NotRequired[list[ExposePath]]
 
 
 class RegisterRequest(TypedDict):
@@ -2355,3 +2421,73 @@ class DrStatus(TypedDict):
     Replication: NotRequired[ReplicationStream | None]
     SplitBrain: NotRequired[list[str]]
     LostWrites: NotRequired[int]
+
+
+class ProxyDefinition(TypedDict):
+    """The settings of a proxy or gateway. A sidecar's destination and local service default to its service."""
+
+    DestinationServiceName: NotRequired[str]
+    DestinationServiceID: NotRequired[str]
+    LocalServiceAddress: NotRequired[str]
+    LocalServicePort: NotRequired[int]
+    LocalServiceSocketPath: NotRequired[str]
+    Mode: NotRequired[str]
+    """direct or transparent."""
+    MutualTLSMode: NotRequired[str]
+    Config: NotRequired[dict[str, Any]]
+    Upstreams: NotRequired[list[UpstreamDefinition]]
+    MeshGateway: NotRequired[MeshGatewayConfig]
+    Expose: NotRequired[ExposeConfig]
+    TransparentProxy: NotRequired[TransparentProxyConfig]
+    AccessLogs: NotRequired[AccessLogsConfig]
+    EnvoyExtensions: NotRequired[list[EnvoyExtension]]
+
+
+class SidecarDefinition(TypedDict):
+    """A proxy that is registered and deregistered with its service. An empty object selects all defaults."""
+
+    Name: NotRequired[str]
+    """Defaults to the service's name with the suffix -sidecar-proxy."""
+    Kind: NotRequired[str]
+    """Defaults to connect-proxy."""
+    Tags: NotRequired[Names]
+    Address: NotRequired[str]
+    Port: NotRequired[int]
+    """Defaults to a free port of the agent's sidecar range."""
+    SocketPath: NotRequired[str]
+    TaggedAddresses: NotRequired[dict[str, Any] | None]
+    Meta: NotRequired[Texts]
+    Weights: NotRequired[SidecarDefinitionWeights | None]
+    EnableTagOverride: NotRequired[bool]
+    Locality: NotRequired[Locality]
+    Check: NotRequired[CheckDefinition]
+    Checks: NotRequired[list[CheckDefinition] | None]
+    Proxy: NotRequired[ProxyDefinition]
+
+
+class ConnectDefinition(TypedDict):
+    Native: NotRequired[bool]
+    """The service joins the mesh without a proxy."""
+    SidecarService: NotRequired[SidecarDefinition]
+
+
+class ServiceDefinition(TypedDict):
+    Name: str
+    ID: NotRequired[str]
+    """Defaults to the name."""
+    Tags: NotRequired[Names]
+    Address: NotRequired[str]
+    Port: NotRequired[int]
+    SocketPath: NotRequired[str]
+    TaggedAddresses: NotRequired[dict[str, Any] | None]
+    Meta: NotRequired[Texts]
+    Weights: NotRequired[ServiceDefinitionWeights | None]
+    EnableTagOverride: NotRequired[bool]
+    Check: NotRequired[CheckDefinition]
+    Checks: NotRequired[list[CheckDefinition] | None]
+    Kind: NotRequired[str]
+    """connect-proxy, mesh-gateway, terminating-gateway, ingress-gateway or api-gateway. Empty for other services."""
+    Ports: NotRequired[list[NamedPort] | None]
+    Locality: NotRequired[Locality]
+    Proxy: NotRequired[ProxyDefinition]
+    Connect: NotRequired[ConnectDefinition]

@@ -84,10 +84,35 @@ std::string PropertiesOf(const Member& member) {
   return members.empty() ? "" : absl::StrCat(", properties: {", members, "}");
 }
 
+// Properties that the list of a record's fields cannot describe.
+struct Override {
+  absl::string_view schema, member, text;
+};
+constexpr Override kOverrides[] = {
+    // Without a title, client generators would name its type CheckDefinition, which is taken.
+    {"Check", "Definition", "title: ExternalDefinition, type: object, additionalProperties: {}"},
+    // core/agent/definition.cc reads these itself.
+    {"CheckDefinition", "Header",
+     "type: object, additionalProperties: {type: array, items: {type: string}}"},
+    {"CheckDefinition", "H2PingUseTLS", "type: boolean, description: Defaults to true."},
+    {"CheckDefinition", "CheckID", "type: string, description: Takes precedence over ID."}};
+
+// Empty if there is none.
+absl::string_view OverrideOf(const api::Schema& schema, const Member& member) {
+  for (const Override& each : kOverrides) {
+    if (each.schema == schema.name && each.member == member.name) return each.text;
+  }
+  return {};
+}
+
 std::string SchemaText(const api::Schema& schema) {
   std::string text =
       absl::StrCat("    ", schema.name, ":\n      type: object\n      properties:\n");
   for (const Member& member : schema.members()) {
+    if (const absl::string_view fixed = OverrideOf(schema, member); !fixed.empty()) {
+      absl::StrAppend(&text, "        ", member.name, ": {", fixed, "}\n");
+      continue;
+    }
     if (!member.shown) continue;
     std::string about(member.about);
     if (!member.always) absl::StrAppend(&about, about.empty() ? "" : " ", "Missing when empty.");
