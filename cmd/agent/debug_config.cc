@@ -47,6 +47,11 @@ json::value CaConfig(const std::string& text) {
 std::string DebugConfig(const Config& config) {
   using record::FormatDuration;
   const dns::Options& dns = config.dns;
+  const tls::NodeSettings tls = TlsSettingsOf(config);
+  const json::object internal_rpc = {
+      {"VerifyIncoming", tls.rpc.verify_incoming},
+      {"VerifyOutgoing", tls.verify_outgoing || tls.verify_server_hostname},
+      {"VerifyServerHostname", tls.verify_server_hostname}};
   json::object service_ttl;
   for (const auto& [name, seconds] : dns.service_ttl)
     service_ttl[name] = FormatDuration(seconds * 1s);
@@ -110,6 +115,7 @@ std::string DebugConfig(const Config& config) {
       {"ServerMode", config.server},
       {"ServerPort", config.server_port},
       {"SkipLeaveOnInt", !config.leaves_on_interrupt()},
+      {"TLS", json::object{{"InternalRPC", internal_rpc}}},
       {"UIConfig",
        json::object{{"ContentPath", config.ui_content_path},
                     {"DashboardURLTemplates", json::value_from(config.ui_dashboard_url_templates)},

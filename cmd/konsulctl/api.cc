@@ -25,6 +25,15 @@ env::Env WithNetwork(const env::Env& env, env::Network* network) {
   return {env.clock, *network, env.disk, env.random, env.secrets, env.scheduler, env.logger};
 }
 
+void Observe(const http::Request& request, const http::Response& reply, Api::Observed& seen) {
+  const absl::string_view body = absl::StripAsciiWhitespace(reply.body);
+  seen.wrote |= request.method != "GET";
+  seen.filtered |= reply.headers.Has("X-Consul-Results-Filtered-By-ACLs");
+  seen.last_was_empty = reply.status == 404 || body == "[]" || body == "{}" || body == "null";
+  const bool is_list = reply.headers.Has("X-Consul-Index") || seen.last_was_empty;
+  seen.default_deny |= is_list && reply.headers.Get("X-Consul-Default-ACL-Policy") == "deny";
+}
+
 }  // namespace
 
 Api::Api(const env::Env& env, const env::Endpoint& server, Options options)
@@ -112,6 +121,7 @@ absl::StatusOr<http::Response> Api::Send(Question question) {
     if (moved.target.starts_with("/v1/")) reply = client_.Do(moved, env_.After(timeout));
   }
   if (!reply.ok()) return Explain(reply.status(), request);
+  Observe(request, *reply, *options_.observed);
   return reply;
 }
 
@@ -154,10 +164,7 @@ absl::StatusOr<http::Response> Api::Poll(client::Follower& follower, absl::strin
 
 absl::Status UnexpectedReply(const http::Response& reply) {
   const absl::string_view reason = absl::StripAsciiWhitespace(reply.body);
-  // As in Consul's API, many ordinary refusals are 500s. Scripts match the text of other statuses.
-  if ((reply.status == 400 || reply.status == 500) && !reason.empty()) {
-    return absl::UnknownError(absl::StrCat("Error! ", reason, " (HTTP ", reply.status, ")"));
-  }
+  // Scripts match this text, which is Consul's.
   return absl::Status(
       reply.status == 403 ? absl::StatusCode::kPermissionDenied : absl::StatusCode::kUnknown,
       absl::StrCat("Error! Unexpected response code: ", reply.status, " (", reason, ")",

@@ -32,6 +32,13 @@ struct KvPair {
 // Belongs to one fiber at a time; others take Clone().
 class Api {
  public:
+  // What the responses so far have shown, for visibility.h.
+  struct Observed {
+    bool wrote = false;         // a request was not a GET
+    bool filtered = false;      // ACLs removed results
+    bool default_deny = false;  // a list came from a cluster whose ACLs deny by default
+    bool last_was_empty = false;
+  };
   struct Options {
     std::string token;
     std::string datacenter;   // the server's own when empty
@@ -45,6 +52,7 @@ class Api {
     std::string address;          // as written
     std::shared_ptr<env::Network> tls_network;  // shared by copies; null without TLS
     std::string host_header;                    // empty without TLS
+    std::shared_ptr<Observed> observed = std::make_shared<Observed>();  // shared by copies
   };
   // What to ask for.
   struct Question {

@@ -14,10 +14,12 @@
 #include "absl/types/span.h"
 #include "cmd/client/client_world.h"
 #include "cmd/flags/nearest.h"
+#include "cmd/konsulctl/aliases.h"
 #include "cmd/konsulctl/chaos.h"
 #include "cmd/konsulctl/commands.h"
 #include "cmd/konsulctl/confirm.h"
 #include "cmd/konsulctl/usage.h"
+#include "cmd/konsulctl/visibility.h"
 #include "core/base/escape.h"
 #include "core/base/status.h"
 
@@ -26,9 +28,14 @@ namespace {
 
 bool IsHelp(const std::string& arg) { return arg == "-h" || arg == "-help" || arg == "--help"; }
 
+// Every failure is printed here. Messages from Consul's commands begin with "Error" already.
+void PrintFailure(absl::string_view message) {
+  std::cerr << (absl::StartsWith(message, "Error") ? "" : "Error! ")
+            << EscapeControls(message, "\n\t") << "\n";
+}
+
 int UsageError(const Command& command, absl::string_view message) {
-  std::cerr << "konsulctl " << command.words << ": " << message << "\nRun `konsulctl "
-            << command.words << " -h` for usage.\n";
+  PrintFailure(absl::StrCat(message, "\nRun `konsulctl ", command.words, " -h` for usage."));
   return kExitUsage;
 }
 
@@ -49,8 +56,9 @@ absl::StatusOr<Outcome> AskServer(const Command& command, const flags::Parsed& p
       return;
     }
     Api& api = **opened;
-    outcome = host_command != nullptr ? (*host_command)(api, world.host(), parsed)
-                                      : std::get<ServerCommand*>(command.run)(api, parsed);
+    outcome = host_command != nullptr
+                  ? (*host_command)(api, world.host(), parsed)
+                  : RunExplained(std::get<ServerCommand*>(command.run), api, parsed);
   });
   return outcome;
 }
@@ -63,7 +71,7 @@ void MakeJson(Outcome& outcome) {
   if (outcome.is_data || !whole || !first_line || (outcome.out.empty() && !outcome.error.empty()))
     return;
   const boost::json::object result = {
-      {"Success", outcome.code.value_or(outcome.error.empty() ? kExitOk : kExitFailure) == kExitOk},
+      {"Success", outcome.ExitCode() == kExitOk},
       {"Message", std::string(absl::StripTrailingAsciiWhitespace(outcome.out))}};
   outcome.out = boost::json::serialize(result) + "\n";
 }
@@ -88,16 +96,18 @@ int RunCommand(const Command& command, const Words& args, const Variables& varia
     return UsageError(command, outcome.status().message());
   }
   if (!outcome.ok()) {
-    const std::string message = EscapeControls(outcome.status().message(), "\n\t");
-    std::cerr << (absl::StartsWith(message, "Error") ? "" : "Error! ") << message << "\n";
+    PrintFailure(outcome.status().message());
     return kExitFailure;
   }
   if (WantsJson(*parsed) && std::holds_alternative<ServerCommand*>(command.run)) MakeJson(*outcome);
   std::cout << (outcome->is_data ? outcome->out : EscapeControls(outcome->out, "\n\t"))
             << std::flush;
-  if (!outcome->error.empty()) std::cerr << EscapeControls(outcome->error, "\n\t") << "\n";
-  if (!std::cout.good()) return kExitFailure;
-  return outcome->code.value_or(outcome->error.empty() ? kExitOk : kExitFailure);
+  if (!outcome->error.empty() && outcome->ExitCode() == kExitFailure) {
+    PrintFailure(outcome->error);
+  } else if (!outcome->error.empty()) {
+    std::cerr << EscapeControls(outcome->error, "\n\t") << "\n";
+  }
+  return std::cout.good() ? outcome->ExitCode() : kExitFailure;
 }
 
 // Consul's commands for what Konsul does not have.
@@ -114,15 +124,11 @@ bool IsIn(absl::Span<const absl::string_view> words, absl::string_view word) {
 
 int UnknownCommand(const Words& group, const std::string& word) {
   if (group.empty() && IsIn(kNotThereYet, word)) {
-    std::cerr << "konsulctl: `" << word << "` is not supported\n";
+    PrintFailure(absl::StrCat("`", word, "` is not supported"));
     return kExitUsage;
   }
   if (group.empty() && IsIn(kOfKonsul, word)) {
-    std::cerr << "konsulctl: run `konsul " << word << "` instead\n";
-    return kExitUsage;
-  }
-  if (group == Words{"services"} && word == "list") {
-    std::cerr << "konsulctl: run `konsulctl catalog services` to list services\n";
+    PrintFailure(absl::StrCat("run `konsul ", word, "` instead"));
     return kExitUsage;
   }
   Words next;
@@ -132,9 +138,9 @@ int UnknownCommand(const Words& group, const std::string& word) {
     next.push_back(words[group.size()]);
   }
   const std::string before = absl::StrCat(absl::StrJoin(group, " "), group.empty() ? "" : " ");
-  std::cerr << "konsulctl: unknown command \"" << before << word << "\""
-            << flags::DidYouMean(word, next, before) << "\nRun `konsulctl " << before
-            << "-h` to list the commands.\n";
+  PrintFailure(absl::StrCat("unknown command \"", before, word, "\"",
+                            flags::DidYouMean(word, next, before), "\nRun `konsulctl ",
+                            group.empty() ? "help all" : before + "-h", "` to list the commands."));
   return kExitUsage;
 }
 
@@ -181,18 +187,13 @@ int Main(const std::vector<std::string>& args, const Variables& variables) {
     fire.insert(fire.begin() + 1, "fire");
     return Main(fire, variables);
   }
-  for (const Command& command : Commands()) {
-    const Words words = WordsOf(command);
-    if (BeginsWith(args, words)) {
-      // Help must work where konsul-chaos is not installed.
-      if (IsChaos(command) && !(args.size() == 3 && IsHelp(args[2]))) {
-        return ExecChaos({args.begin() + 1, args.end()});
-      }
-      return RunCommand(command, {args.begin() + static_cast<ptrdiff_t>(words.size()), args.end()},
-                        variables);
-    }
+  const std::optional<Invocation> found = FindCommand(args);
+  if (!found) return ExplainUsage(ExpandAlias(args));
+  // Help must work where konsul-chaos is not installed.
+  if (IsChaos(found->command) && !(args.size() == 3 && IsHelp(args[2]))) {
+    return ExecChaos({args.begin() + 1, args.end()});
   }
-  return ExplainUsage(args);
+  return RunCommand(found->command, found->args, variables);
 }
 
 }  // namespace konsul::ctl

@@ -41,7 +41,7 @@ absl::StatusOr<Outcome> RunLeave(Api& api, const flags::Parsed& parsed) {
   if (reply.status == 404) {
     return Outcome::Failed(absl::StrCat(
         "Error! ", reply.body.empty() ? "This server does not know /v1/cluster" : reply.body,
-        "\n`konsulctl cluster peers` lists the members."));
+        "\n`konsulctl health` lists the servers."));
   }
   if (WantsJson(parsed)) return Outcome::Ok(absl::StrCat(reply.body, "\n"));
   return Outcome::Ok(absl::StrCat("Success! Removed server: ", who, "\n"));
@@ -73,7 +73,7 @@ Command ClusterJoin() {
 }
 
 Command ClusterLeave() {
-  return {"cluster leave",
+  return {"cluster remove",
           "[SERVER]",
           "Remove a server from the cluster.\n\n"
           "SERVER is a member's ID, name or RPC address (default: the server at -http-addr).\n"
@@ -88,9 +88,9 @@ Command ClusterLeave() {
 }
 
 Command ClusterSnapshot() {
-  return {"cluster snapshot",
+  return {"cluster compact",
           "",
-          "Make a server take a Raft snapshot and compact its log.\n\n"
+          "Compact a server's Raft log. For a backup, use `snapshot save`.\n\n"
           "Servers do this automatically as the log grows. Running it first speeds up a restart.",
           {},
           0,

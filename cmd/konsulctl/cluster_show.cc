@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "cmd/konsulctl/commands.h"
 #include "cmd/konsulctl/common_flags.h"
+#include "cmd/konsulctl/durations.h"
 #include "cmd/konsulctl/json.h"
 #include "cmd/konsulctl/table.h"
 #include "core/base/status.h"
@@ -42,10 +43,10 @@ std::string StatusText(const object& status, const object* leader) {
                                                  ", applied ", Number(status, "AppliedIndex"))));
   if (Text(status, "State") != "leader") {
     const std::string contact(Text(status, "LastContact"));
-    absl::StrAppend(&out,
-                    Line("Contact", contact == "never"
-                                        ? "no leader was heard from since the start"
-                                        : absl::StrCat("heard from the leader ", contact, " ago")));
+    absl::StrAppend(
+        &out, Line("Contact", contact == "never" ? "no leader was heard from since the start"
+                                                 : absl::StrCat("heard from the leader ",
+                                                                ShowDuration(contact), " ago")));
   }
   return out;
 }
@@ -85,7 +86,7 @@ absl::StatusOr<Outcome> RunPeers(Api& api, const flags::Parsed& parsed) {
     std::string behind = known ? absl::StrCat(Number(peer, "Lag")) : "-";
     if (Bool(peer, "Snapshot")) absl::StrAppend(&behind, " (gets a snapshot)");
     rows.push_back({Text(peer, "Node"), Text(peer, "ID"), Text(peer, "Address"), StateOf(peer),
-                    behind, known ? Text(peer, "LastContact") : "-"});
+                    behind, known ? ShowDuration(Text(peer, "LastContact")) : "-"});
   }
   std::string out = Table(rows);
   if (Bool(members, "Changing")) absl::StrAppend(&out, "A change of members is under way.\n");

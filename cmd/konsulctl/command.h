@@ -21,6 +21,7 @@ namespace konsul::ctl {
 inline constexpr int kExitOk = 0;
 inline constexpr int kExitFailure = 1;  // no such key, a lost check-and-set, an unreachable server
 inline constexpr int kExitUsage = 2;
+inline constexpr int kExitProblems = 3;  // it worked, and has found something wrong
 
 // What a command prints on standard output, and whether it did what it was asked to.
 struct Outcome {
@@ -28,7 +29,16 @@ struct Outcome {
   std::string error;        // for standard error; the command failed when not empty
   std::optional<int> code;  // the exit code, where it is neither kExitOk nor kExitFailure
 
-  bool is_data = false;  // `out` is printed byte for byte, control characters included
+  bool is_data = false;    // `out` is printed byte for byte, control characters included
+  bool explained = false;  // it needs no note about ACLs or an empty result (visibility.h)
+
+  // Adds a line for standard error, unless it is empty, without changing the exit code.
+  void AddNote(const std::string& line) {
+    if (line.empty()) return;
+    code = ExitCode();
+    error += error.empty() ? line : "\n" + line;
+  }
+  int ExitCode() const { return code.value_or(error.empty() ? kExitOk : kExitFailure); }
 
   static Outcome Data(std::string out) { return {.out = std::move(out), .is_data = true}; }
   static Outcome Ok(std::string text) { return {std::move(text), ""}; }

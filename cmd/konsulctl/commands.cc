@@ -37,12 +37,11 @@ std::vector<Command> BasicCommands() {
           KvSearch(),
           KvExport(),
           KvImport(),
-          SessionCreate(),
-          SessionRenew(),
-          SessionDestroy(),
-          SessionInfo(),
-          SessionNode(),
           SessionList(),
+          SessionInfo(),
+          SessionCreate(),
+          SessionDestroy(),
+          SessionRenew(),
           TxnCommand(),
           EventFire(),
           EventList(),
@@ -52,6 +51,7 @@ std::vector<Command> BasicCommands() {
           CatalogSearch(),
           CatalogDescribe(),
           CatalogSet(),
+          CatalogProfileDelete(),
           CatalogExport(),
           ServicesRegister(),
           ServicesDeregister(),
@@ -79,10 +79,9 @@ std::vector<Command> BasicCommands() {
           RttCommand(),
           MonitorCommand(),
           DebugCommand(),
-          StatusCommand(),
+          HealthCommand(),
+          DoctorCommand(),
           InfoCommand(),
-          ClusterStatus(),
-          ClusterPeers(),
           ClusterJoin(),
           ClusterLeave(),
           ClusterSnapshot(),
@@ -109,6 +108,8 @@ std::vector<Command> Commands() {
        {KvHistoryCommands(), KvSchemaCommands(), KvSecretCommands()}) {
     all.insert(std::find_if_not(all.begin(), all.end(), is_kv), more.begin(), more.end());
   }
+  add(WaitCommands());
+  add(QueryCommands());
   add({ApplyCommand(), DiffCommand(), ExportCommand()});
   add({DiscoverCommand()});
   add(SyncCommands());
@@ -144,6 +145,12 @@ std::vector<Command> Commands() {
   add({AuditVerify()});
   add(ChaosCommands());
   add({AskCommand(), McpCommand(), VersionCommand(), CompletionCommand(), ManCommand()});
+  return all;
+}
+
+std::vector<Command> CommandsWithUnlisted() {
+  std::vector<Command> all = Commands();
+  all.insert(all.end(), {StatusCommand(), ClusterStatus(), ClusterPeers()});
   return all;
 }
 

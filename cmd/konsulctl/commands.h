@@ -20,7 +20,6 @@ Command SessionCreate();
 Command SessionRenew();
 Command SessionDestroy();
 Command SessionInfo();
-Command SessionNode();
 Command SessionList();
 Command TxnCommand();
 Command EventFire();
@@ -52,6 +51,10 @@ Command KeygenCommand();
 Command RttCommand();
 Command MonitorCommand();
 Command DebugCommand();
+Command HealthCommand();
+Command DoctorCommand();
+std::vector<Command> WaitCommands();
+std::vector<Command> QueryCommands();
 Command StatusCommand();
 Command InfoCommand();
 Command ClusterStatus();
@@ -84,6 +87,8 @@ Command ManCommand();
 
 // In the order in which people are shown them; the commands of a group are neighbours.
 std::vector<Command> Commands();
+// Also the released commands that others have replaced, which the help does not list.
+std::vector<Command> CommandsWithUnlisted();
 
 }  // namespace konsul::ctl
 

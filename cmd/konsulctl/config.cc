@@ -45,9 +45,7 @@ struct File {
 };
 
 absl::StatusOr<File> ReadEntry(const std::string& path) {
-  KONSUL_ASSIGN_OR_RETURN(const std::string content,
-                          path == "-" ? ReadValue(path) : ReadFile(path));
-  const absl::string_view text = absl::StripPrefix(content, "\xef\xbb\xbf");
+  KONSUL_ASSIGN_OR_RETURN(const std::string text, ReadFile(path));
   const auto malformed = [&](const auto&... why) {
     return absl::FailedPreconditionError(
         absl::StrCat("Failed to decode config entry input ", path, ": ", why...));
@@ -55,7 +53,7 @@ absl::StatusOr<File> ReadEntry(const std::string& path) {
   if (absl::StrContains(absl::StrCat("\n", text), "\napiVersion:")) {
     return malformed("it is a YAML resource; use `konsulctl apply -f`");
   }
-  File file = {.json = std::string(text)};
+  File file = {.json = text};
   if (!absl::StartsWith(absl::StripLeadingAsciiWhitespace(text), "{")) {
     const absl::StatusOr<boost::json::object> parsed = hcl::Parse(text);
     if (!parsed.ok()) return malformed(parsed.status().message());
@@ -98,6 +96,7 @@ Result Change(const Api& agent, const Parsed& parsed, const File& file, bool rem
   }
   const Query query = parsed.GetBool("cas") ? Query{{"cas", index}} : Query();
   const std::string name = absl::StrCat(file.kind, "/", file.name);
+  const bool was_missing = remove && IsMissing(api, "/v1/config/" + name);
   KONSUL_ASSIGN_OR_RETURN(const std::string body,
                           remove ? RequestBody(api, "DELETE", "/v1/config/" + name, query)
                                  : RequestBody(api, "PUT", "/v1/config", query, file.json));
@@ -106,7 +105,9 @@ Result Change(const Api& agent, const Parsed& parsed, const File& file, bool rem
     return Outcome::Failed(absl::StrCat("Config entry not ", done, ": ", name,
                                         " does not have the modify index ", index));
   }
-  return Outcome::Ok(absl::StrCat("Config entry ", done, ": ", name, "\n"));
+  Outcome outcome = Outcome::Ok(absl::StrCat("Config entry ", done, ": ", name, "\n"));
+  if (was_missing) outcome.AddNote("Warning: nothing was deleted, because no such entry exists.");
+  return outcome;
 }
 
 Result Write(Api& api, const Parsed& parsed) {
@@ -167,7 +168,7 @@ absl::StatusOr<std::string> HistoryPath(const Parsed& parsed) {
 Result EntryHistory(Api& api, const Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const std::string path, HistoryPath(parsed));
   return ShowListing(api, parsed, path, {{"limit", "1000"}}, {"Index", "Time", "Summary", "Detail"},
-                     "No changes are recorded.");
+                     "recorded changes");
 }
 
 // An ordinary write, so it is validated, authorized and forwarded like any other.
@@ -189,12 +190,14 @@ Result RollBackEntry(Api& api, const Parsed& parsed) {
     }
   }
   const File file = {boost::json::serialize(entry), parsed.Get("kind"), parsed.Get("name")};
-  if (parsed.GetBool("yes")) return Change(api, parsed, file, entry.empty());
+  const bool previews = parsed.GetBool("dry-run");
+  if (parsed.GetBool("yes") && !previews) return Change(api, parsed, file, entry.empty());
   if (entry.contains("PrivateKey")) entry["PrivateKey"] = "(secret)";
   return Outcome{
       (entry.empty() ? "null" : boost::json::serialize(entry)) + "\n",
       absl::StrCat("Nothing was changed. To ", entry.empty() ? "delete the" : "write this",
-                   " entry, use -before=", OneLine(change["Index"]), " -yes")};
+                   " entry, use -before=", OneLine(change["Index"]), " -yes"),
+      previews ? kExitOk : kExitFailure};
 }
 
 }  // namespace
@@ -235,6 +238,7 @@ std::vector<Command> ConfigCommands() {
        {kind,
         name,
         {"before", Kind::kString, "INDEX", "Index of the change. Default: the last one."},
+        {"dry-run", Kind::kBool, "", "Only show the entry, and exit with 0."},
         {"yes", Kind::kBool, "", "Make the change."}},
        0,
        0,

@@ -282,8 +282,9 @@ Command DebugCommand() {
       "The archive excludes KV data, service definitions, tokens, gossip keys and the\n"
       "environment. It includes node names and addresses, and the log names the keys requested\n"
       "during capture. Failed captures are listed in index.json.",
-      {{"duration", Kind::kString, "TIME", "How long to capture metrics and logs. Default: 5m."},
-       {"interval", Kind::kString, "TIME", "Metrics sampling interval. Default: 30s."},
+      {{"duration", Kind::kString, "DURATION",
+        "How long to capture metrics and logs. Default: 5m."},
+       {"interval", Kind::kString, "DURATION", "Metrics sampling interval. Default: 30s."},
        {"capture", Kind::kList, "WHAT",
         "Data to capture: agent, host, members, cluster, metrics or logs. May be repeated. "
         "Default: all.",

@@ -40,7 +40,7 @@ absl::StatusOr<Outcome> RunDependencies(Api& api, const flags::Parsed& parsed) {
     rows.push_back({Text(service, "Service"), needs.empty() ? "-" : absl::StrJoin(needs, ", "),
                     Bool(service, "Registered") ? "yes" : "no", cycle.empty() ? "-" : cycle});
   }
-  return Outcome::Ok(Table(rows));
+  return Outcome::Ok(ListTable(rows, "services with dependencies"));
 }
 
 }  // namespace

@@ -13,6 +13,7 @@
 #include "absl/strings/str_split.h"
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/completion.h"
+#include "cmd/konsulctl/durations.h"
 #include "cmd/konsulctl/examples.h"
 #include "cmd/konsulctl/usage.h"
 #include "gmock/gmock.h"
@@ -96,6 +97,32 @@ TEST(Help, EveryCommandHasAnExampleThatParses) {
     const std::vector<std::string> args =
         absl::StrSplit(example.substr(command.words.size()), ' ', absl::SkipEmpty());
     EXPECT_EQ(flags::Parse(FlagsOf(command), args).status(), absl::OkStatus()) << example;
+  }
+}
+
+TEST(Usage, TheOverviewFitsOneScreenAndNamesOnlyCommands) {
+  const std::vector<std::string> lines = absl::StrSplit(Usage({}), '\n', absl::SkipEmpty());
+  EXPECT_LE(lines.size(), 23u);
+  for (const std::string& line : lines) {
+    EXPECT_LE(line.size(), 80u) << line;
+    if (!line.starts_with("  ")) continue;
+    EXPECT_THAT(AllCommands(), HasSubstr("\n" + line.substr(0, line.find(' ', 2) + 1)));
+  }
+}
+
+TEST(Durations, DaysAreConvertedAndShown) {
+  EXPECT_EQ(GoDuration("7d"), "168h0m0s");
+  EXPECT_EQ(GoDuration("1.5d30m"), "36h30m0s");
+  EXPECT_EQ(GoDuration("90s"), "90s");
+  for (const char* wrong : {"", "d", "7", "7days", "1h2d", "-1d", "1d-1h", "1d1d", "99999999d"})
+    EXPECT_EQ(GoDuration(wrong), std::nullopt) << wrong;
+  for (const auto& [text, shown] : {std::pair("720h0m0s", "30d"),
+                                    {"36h30m0s", "1d12h30m"},
+                                    {"14.612097ms", "14.6ms"},
+                                    {"1.5s", "1.5s"},
+                                    {"0s", "0s"},
+                                    {"never", "never"}}) {
+    EXPECT_EQ(ShowDuration(std::string(text)), shown);
   }
 }
 

@@ -22,7 +22,7 @@ absl::StatusOr<Outcome> RunFire(Api& api, const flags::Parsed& parsed) {
   if (name.empty()) return absl::InvalidArgumentError("which event? -name=NAME");
   std::string payload;
   if (!parsed.positional.empty()) {
-    KONSUL_ASSIGN_OR_RETURN(payload, ReadValue(parsed.positional[0]));
+    KONSUL_ASSIGN_OR_RETURN(payload, ReadBinaryValue(parsed.positional[0]));
   }
   std::vector<http::QueryParameter> query;
   for (const char* filter : {"node", "service", "tag"}) {
@@ -52,7 +52,7 @@ absl::StatusOr<Outcome> RunList(Api& api, const flags::Parsed& parsed) {
     rows.push_back({Text(event, "ID"), Text(event, "Name"), absl::StrCat(Number(event, "LTime")),
                     payload.empty() ? "-" : absl::Utf8SafeCEscape(payload)});
   }
-  return Outcome::Ok(Table(rows));
+  return Outcome::Ok(ListTable(rows, "events"));
 }
 
 }  // namespace

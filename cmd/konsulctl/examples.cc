@@ -19,10 +19,11 @@ kv history app/port
 kv diff -from=1h app/port
 kv rollback -at=1h -recurse -dry-run app/
 kv history-rule list
-kv history-rule set -max-versions=20 app/
+kv history-rule write -max-versions=20 app/
+kv history-rule read app/
 kv history-rule delete -yes app/
-kv schema set app/ @schema.json
-kv schema get app/
+kv schema write app/ @schema.json
+kv schema read app/
 kv schema list
 kv schema delete app/
 kv schema check app/db @db.json
@@ -30,21 +31,21 @@ txn @operations.json
 watch -type=key -key=app/port ./reload.sh
 template -once -template=nginx.tmpl:nginx.conf
 lock jobs/backup ./backup.sh
-session create -name=worker -ttl=30s
+session write -name=worker -ttl=30s
 session renew ID
-session destroy ID
-session info ID
-session node n1
+session delete ID
+session read ID
 session list
 event fire -name=deploy v42
 event list -name=deploy
 catalog datacenters
 catalog nodes -service=web
 catalog services -tags
-catalog search -owner=payments
-catalog describe web
-catalog set -owner=storefront -runbook=https://wiki.example/web web
-catalog export -format=backstage
+catalog profile list -owner=payments
+catalog profile read web
+catalog profile write -owner=storefront -runbook=https://wiki.example/web web
+catalog profile delete web
+catalog backstage
 scorecard web
 new web-service name=checkout owner=payments
 namespace preview -from=payments -ttl=48h payments-pr-42
@@ -90,13 +91,27 @@ debug -duration=1m
 keyring -list
 keygen
 rtt n1 n2
+health
+doctor -skip=backups
+wait leader -timeout=30s
+wait servers 3
+wait members 5
+wait service -instances=2 web
+wait key -value=ready app/state
+wait alert service-down
+wait api /v1/remediation/runs succeeded
+query list
+query read db
+query write -service=postgres -tag=primary -failover-nearest=2 db
+query delete db
+query execute db
 status
 info
 cluster status
 cluster peers
 cluster join 10.0.0.2
-cluster leave n4
-cluster snapshot
+cluster remove n4
+cluster compact
 operator raft list-peers -stale
 operator raft transfer-leader
 operator raft remove-peer -address=10.0.0.3:8300
@@ -116,10 +131,10 @@ sync aws-lambda -region=eu-west-1 -dry-run
 sync aws-rds -region=eu-west-1
 sync gcp-cloud-run -region=europe-west1 shop
 sync azure-containers SUBSCRIPTION
-export-changes -cursor=changes.cursor changes.jsonl
+sync changes -cursor=changes.cursor changes.jsonl
 backup run -interval=1h -retain=48 /var/backups/konsul
 backup list /var/backups/konsul
-backup get /var/backups/konsul latest.snap
+backup download /var/backups/konsul latest.snap
 backup drill /var/backups/konsul
 migrate check -from=10.0.0.2:8500
 migrate copy -from=10.0.0.2:8500 -follow
@@ -130,8 +145,9 @@ replication accept dr
 replication promote
 replication conflicts
 replication kv list
-replication kv add -mode=mirrored -datacenters=dc1,dc2 global/
-replication kv remove global/
+replication kv write -mode=mirrored -datacenters=dc1,dc2 global/
+replication kv read global/
+replication kv delete global/
 dr setup -standby=dc2
 dr status
 dr promote -datacenter=dc2
@@ -149,21 +165,23 @@ namespace list
 namespace suspend payments
 namespace resume payments
 namespace usage payments
-quota show
+quota read
 quota list
-quota set -rate=100 ACCESSOR
-quota clear ACCESSOR
+quota write -rate=100 ACCESSOR
+quota delete ACCESSOR
 quota suspend ACCESSOR
 quota resume ACCESSOR
 usage report -csv
 usage settings -currency=EUR -million-writes=2
-usage budgets
-usage set-budget payments 100
-usage idle -for=168h
-usage advice -for=720h
+usage budget list
+usage budget write payments 100
+usage budget read payments
+usage budget delete payments
+usage idle -for=7d
+usage advice -for=30d
 kv secret list
-kv secret mark app/secrets/
-kv secret unmark app/secrets/
+kv secret write app/secrets/
+kv secret delete app/secrets/
 credentials list
 credentials rotate ca
 federation token -ttl=10m
@@ -173,18 +191,22 @@ timeline -since=1h web
 alert list -all
 alert rule list
 alert rule write -type=healthy-instances -service=web -threshold=2 web-capacity
+alert rule read web-capacity
 alert rule delete web-capacity
 alert silence list
 alert silence write -service=web -duration=2h migration
+alert silence read migration
 alert silence delete migration
 alert destination list
 alert destination write -type=alertmanager -url=http://10.0.0.9:9093 main
+alert destination read main
 alert destination delete main
 anomaly detect -plot requests.csv
 anomaly list -all
 anomaly series -metric=latency web
 anomaly watch list
-anomaly watch set -service=web -per-instance=50 web
+anomaly watch write -service=web -per-instance=50 web
+anomaly watch read web
 anomaly watch delete web
 capacity -horizon=24h web
 remediation actions
@@ -192,38 +214,38 @@ remediation status
 remediation stop -reason=migration
 remediation resume
 remediation list -service=web
-remediation show 120
+remediation read 120
 remediation approve 120
 remediation cancel 120
-remediation preview -step=restart -step=verify web
-remediation start -step=restart -step=verify -preview=TOKEN web
+remediation start -dry-run -step=restart -step=verify web
 remediation policy list
-remediation policy set -service=web -step=rollback -step=verify:2m undo-web
+remediation policy write -service=web -step=rollback -step=verify:2m undo-web
+remediation policy read undo-web
 remediation policy delete undo-web
 remediation policy reset undo-web
 edge list
-edge show shop-1
-edge set -prefix=config/ -shared-prefix=shops/1/ -service=web shop-1
+edge read shop-1
+edge write -prefix=config/ -shared-prefix=shops/1/ -service=web shop-1
 edge delete shop-1
 edge token -server=https://konsul.example:8501 -ca-file=ca.pem shop-1
 edge revoke shop-1
 edge conflicts
 device list -node=shop-1
-device show shop-1.fridge
-device set -type=sensor -desired=@state.json shop-1.fridge
+device read shop-1.fridge
+device write -type=sensor -desired=@state.json shop-1.fridge
 device delete shop-1.fridge
 device token shop-1.fridge
 device revoke shop-1.fridge
 device type list
-device type show sensor
-device type set -publish='sensors/{device}/#' sensor
+device type read sensor
+device type write -publish='sensors/{device}/#' sensor
 device type delete sensor
 device type token sensor
 device type revoke sensor
-rollout list
-rollout show sensor
-rollout set -version=1.1 -url=https://files.example/1.1.bin -sha256=HEX sensor
-rollout delete sensor
+device rollout list
+device rollout read sensor
+device rollout write -version=1.1 -url=https://files.example/1.1.bin -sha256=HEX sensor
+device rollout delete sensor
 config history -kind=service-defaults -name=web
 config rollback -kind=service-defaults -name=web -before=120 -yes
 peering generate-token -name=east
@@ -268,7 +290,7 @@ acl binding-rule read -id=ID
 acl binding-rule update -id=ID -bind-name=reader
 acl binding-rule delete -id=ID
 acl binding-rule list -method=jobs
-acl assignment create -role-name=deployer -accessor-id=ID -expires-ttl=2h
+acl assignment write -role-name=deployer -accessor-id=ID -expires-ttl=2h
 acl assignment read -id=ID
 acl assignment extend -id=ID -expires-ttl=4h
 acl assignment delete -id=ID

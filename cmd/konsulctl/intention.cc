@@ -241,7 +241,7 @@ Result Match(Api& api, const Parsed& parsed) {
   if (WantsJson(parsed)) return Outcome::Ok(JsonLine(matches));
   std::string out;
   for (const json::object& intention : Objects(matches, name)) out += Line(intention) + "\n";
-  return Outcome::Ok(out);
+  return Outcome{out, out.empty() ? "No results." : "", kExitOk};
 }
 
 Outcome Undecided(const absl::Status& error) {

@@ -17,8 +17,10 @@
 #include "absl/time/time.h"
 #include "cmd/konsulctl/commands.h"
 #include "cmd/konsulctl/common_flags.h"
+#include "cmd/konsulctl/durations.h"
 #include "cmd/konsulctl/json.h"
 #include "cmd/konsulctl/kv_secret.h"
+#include "cmd/konsulctl/object_commands.h"
 #include "cmd/konsulctl/table.h"
 #include "core/base/status.h"
 #include "core/record/json_view.h"
@@ -84,7 +86,8 @@ absl::StatusOr<http::QueryParameter> PointOf(const Api& api, const flags::Parsed
     return http::QueryParameter{"at", text};
   }
   absl::Time time;
-  if (const auto ago = record::ParseDuration(text); ago && *ago > Duration::zero()) {
+  if (const auto ago = record::ParseDuration(GoDuration(text).value_or(""));
+      ago && *ago > Duration::zero()) {
     time = absl::FromUnixNanos(api.env().clock.WallNow().ns - ago->count());
   } else if (!absl::ParseTime(absl::RFC3339_full, text, &time, nullptr)) {
     return absl::InvalidArgumentError(absl::StrCat(
@@ -202,7 +205,7 @@ absl::StatusOr<Outcome> RunDiff(Api& api, const flags::Parsed& parsed) {
     KONSUL_ASSIGN_OR_RETURN(const std::string text, DiffText(item.get_object()));
     out += text;
   }
-  return Outcome::Ok(out);
+  return Outcome{.out = out, .error = out.empty() ? "No differences." : "", .code = kExitOk};
 }
 
 absl::StatusOr<Outcome> RunRollback(Api& api, const flags::Parsed& parsed) {
@@ -240,6 +243,16 @@ absl::StatusOr<array> Rules(Api& api, Query query) {
   return rules;
 }
 
+ObjectKind HistoryRules() {
+  return {.words = "kv history-rule",
+          .noun = "history rule",
+          .plural = "history rules",
+          .argument = "PREFIX",
+          .list_path = "/v1/history/rules",
+          .key = "Prefix",
+          .found_in_list = true};
+}
+
 absl::StatusOr<Outcome> RunRuleList(Api& api, const flags::Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const Query query, WithMode(parsed, {}));
   KONSUL_ASSIGN_OR_RETURN(const array rules, Rules(api, query));
@@ -253,11 +266,11 @@ absl::StatusOr<Outcome> RunRuleList(Api& api, const flags::Parsed& parsed) {
       return Number(rule, "OldestIndex") == 0 ? "-" : number(name);
     };
     rows.push_back({"\"" + absl::Utf8SafeCEscape(Text(rule, "Prefix")) + "\"",
-                    number("MaxVersions"), Cell(Text(rule, "MaxAge")), number("MaxBytes"),
+                    number("MaxVersions"), ShowDuration(Text(rule, "MaxAge")), number("MaxBytes"),
                     usage("Changes"), usage("Bytes"), usage("OldestIndex"),
                     Cell(Text(rule, "OldestTime"))});
   }
-  return Outcome::Ok(Table(rows));
+  return Outcome::Ok(ListTable(rows, "history rules"));
 }
 
 absl::StatusOr<Outcome> RunRuleSet(Api& api, const flags::Parsed& parsed) {
@@ -339,11 +352,12 @@ std::vector<Command> KvHistoryCommands() {
        RunRollback},
       {"kv history-rule list", "", "List the prefixes with history, their limits and usage.",
        WithReadFlags({}), 0, 0, RunRuleList},
-      {"kv history-rule set",
+      ObjectCommand<HistoryRules, Verb::kRead>(),
+      {"kv history-rule write",
        "PREFIX",
        "Enable history for a prefix, or change the given limits.",
        {{"max-versions", Kind::kString, "N", "Changes retained per key. Default: 100."},
-        {"max-age", Kind::kString, "DURATION", "How long changes are retained. Default: 720h."},
+        {"max-age", Kind::kString, "DURATION", "How long changes are retained. Default: 30d."},
         {"max-bytes", Kind::kString, "N", "Size of the prefix's history. Default: 67108864."}},
        1,
        1,

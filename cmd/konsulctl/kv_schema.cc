@@ -55,8 +55,7 @@ std::string ViolationsOf(const boost::json::object& response) {
 
 absl::StatusOr<Outcome> RunSet(Api& api, const flags::Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const Query query, QueryOf(parsed));
-  KONSUL_ASSIGN_OR_RETURN(const std::string file, ReadValue(parsed.positional[1]));
-  std::string text(absl::StripPrefix(file, "\xEF\xBB\xBF"));  // a byte order mark
+  KONSUL_ASSIGN_OR_RETURN(std::string text, ReadValue(parsed.positional[1]));
   if (parsed.positional[1].starts_with('@')) {
     KONSUL_ASSIGN_OR_RETURN(text, BundleSchema(parsed.positional[1].substr(1), text));
   }
@@ -96,7 +95,7 @@ absl::StatusOr<Outcome> RunList(Api& api, const flags::Parsed& parsed) {
     rows.push_back({JsonString(Text(schema, "Prefix")), absl::StrCat(Number(schema, "Version")),
                     absl::StrCat(Number(schema, "OldestVersion"))});
   }
-  return Outcome::Ok(Table(rows));
+  return Outcome::Ok(ListTable(rows, "KV schemas"));
 }
 
 absl::StatusOr<Outcome> RunDelete(Api& api, const flags::Parsed& parsed) {
@@ -109,7 +108,7 @@ absl::StatusOr<Outcome> RunDelete(Api& api, const flags::Parsed& parsed) {
 }
 
 absl::StatusOr<Outcome> RunCheck(Api& api, const flags::Parsed& parsed) {
-  KONSUL_ASSIGN_OR_RETURN(const std::string value, ReadValue(parsed.positional[1]));
+  KONSUL_ASSIGN_OR_RETURN(const std::string value, ReadBinaryValue(parsed.positional[1]));
   KONSUL_ASSIGN_OR_RETURN(const std::string body,
                           Send(api, {"PUT", "/v1/schema/check/" + KeyOf(parsed), {}, value}));
   KONSUL_ASSIGN_OR_RETURN(const boost::json::object verdict, ParseObject(body));
@@ -125,7 +124,7 @@ absl::StatusOr<Outcome> RunCheck(Api& api, const flags::Parsed& parsed) {
 std::vector<Command> KvSchemaCommands() {
   const flags::Flag cas = {"cas", Kind::kString, "VERSION",
                            "Only if this is the current version; 0 if there is no schema."};
-  return {{"kv schema set",
+  return {{"kv schema write",
            "PREFIX SCHEMA|@FILE|-",
            "Set the JSON Schema that writes under a prefix must satisfy.\n\n"
            "Adds a version unless the schema is unchanged. Fails if existing values violate it.\n"
@@ -136,7 +135,7 @@ std::vector<Command> KvSchemaCommands() {
            2,
            2,
            RunSet},
-          {"kv schema get", "PREFIX", "Print the JSON Schema of a prefix.",
+          {"kv schema read", "PREFIX", "Print the JSON Schema of a prefix.",
            WithReadFlags({{"version", Kind::kString, "N", "Print this earlier version."}}), 1, 1,
            RunGet},
           {"kv schema list", "", "List the prefixes that have a JSON Schema.", WithReadFlags({}), 0,

@@ -59,14 +59,14 @@ absl::StatusOr<kv::SecretPrefixes> SecretsIn(const absl::StatusOr<http::Response
 std::vector<Command> KvSecretCommands() {
   return {
       {"kv secret list", "", "List the prefixes that are marked as secret.", {}, 0, 0, ListMarks},
-      {"kv secret mark",
+      {"kv secret write",
        "PREFIX",
        "Hide the values below a prefix from search, diffs, exports and the UI.",
        {},
        1,
        1,
        ChangeMark<true>},
-      {"kv secret unmark",
+      {"kv secret delete",
        "PREFIX",
        "Remove the secret mark of a prefix.",
        {},

@@ -28,7 +28,7 @@ absl::StatusOr<Outcome> RunExport(Api& api, const flags::Parsed& parsed) {
                           WithMode(parsed, {{"recurse", ""}}));
   KONSUL_ASSIGN_OR_RETURN(http::Response reply,
                           api.Call("GET", absl::StrCat("/v1/kv/", prefix), std::move(query)));
-  if (reply.status == 404) return Outcome::Ok("[]\n");
+  if (reply.status == 404) return Outcome{"[]\n", "No results.", kExitOk};
   KONSUL_ASSIGN_OR_RETURN(const std::vector<KvPair> pairs, ParsePairs(reply.body));
   // Only an export across namespaces names them; any other can be imported anywhere.
   const bool across = api.options().name_space == "*";
@@ -42,6 +42,7 @@ absl::StatusOr<Outcome> RunExport(Api& api, const flags::Parsed& parsed) {
     if (is_new && !parsed.GetBool("reveal")) {
       Api::Options options = api.options();
       if (across) options.name_space = name_space;
+      options.observed = std::make_shared<Api::Observed>();  // hidden marks are not hidden keys
       KONSUL_ASSIGN_OR_RETURN(query, WithMode(parsed, {}));
       KONSUL_ASSIGN_OR_RETURN(
           marks->second,

@@ -8,6 +8,7 @@
 #include "cmd/konsulctl/commands.h"
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/input.h"
+#include "cmd/konsulctl/listing.h"
 #include "cmd/konsulctl/replayed_lock.h"
 #include "core/base/status.h"
 
@@ -37,7 +38,7 @@ absl::StatusOr<Outcome> RunPut(Api& api, const flags::Parsed& parsed) {
   const std::string key = KeyOf(parsed);
   if (key.empty()) return absl::InvalidArgumentError("the KEY is empty");
   std::string argument = parsed.positional.size() > 1 ? parsed.positional[1] : "";
-  KONSUL_ASSIGN_OR_RETURN(std::string value, ReadValue(argument));
+  KONSUL_ASSIGN_OR_RETURN(std::string value, ReadBinaryValue(argument));
   if (parsed.GetBool("base64")) {
     std::string decoded;
     if (!absl::Base64Unescape(value, &decoded)) {
@@ -100,12 +101,19 @@ absl::StatusOr<Outcome> RunDelete(Api& api, const flags::Parsed& parsed) {
     KONSUL_ASSIGN_OR_RETURN(std::string index, NumberOf(parsed, "modify-index"));
     query.push_back({"cas", index});
   }
-  KONSUL_ASSIGN_OR_RETURN(http::Response reply,
-                          api.Call("DELETE", absl::StrCat("/v1/kv/", key), std::move(query)));
-  return Done(reply, parsed,
-              recurse ? absl::StrCat("Success! Deleted keys with prefix: ", key)
-                      : absl::StrCat("Success! Deleted key: ", key),
-              absl::StrCat("Error! Did not delete key ", key, ": CAS failed"));
+  const std::string path = absl::StrCat("/v1/kv/", key);
+  std::vector<http::QueryParameter> probe;
+  if (recurse) probe = {{"keys", ""}, {"separator", "/"}};
+  // A repeated command finds nothing, although its first result is valid.
+  const bool was_missing = !parsed.Has("idempotency-key") && IsMissing(api, path, std::move(probe));
+  KONSUL_ASSIGN_OR_RETURN(http::Response reply, api.Call("DELETE", path, std::move(query)));
+  KONSUL_ASSIGN_OR_RETURN(Outcome outcome,
+                          Done(reply, parsed,
+                               recurse ? absl::StrCat("Success! Deleted keys with prefix: ", key)
+                                       : absl::StrCat("Success! Deleted key: ", key),
+                               absl::StrCat("Error! Did not delete key ", key, ": CAS failed")));
+  if (was_missing) outcome.AddNote("Warning: nothing was deleted, because no such key exists.");
+  return outcome;
 }
 
 }  // namespace

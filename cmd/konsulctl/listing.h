@@ -15,17 +15,25 @@ namespace konsul::ctl {
 absl::StatusOr<std::string> RequestBody(Api& api, absl::string_view method, const std::string& path,
                                         std::vector<http::QueryParameter> query,
                                         std::string body = "");
+// The parsed response to a GET.
+absl::StatusOr<boost::json::value> GetJson(Api& api, const std::string& path,
+                                           std::vector<http::QueryParameter> query = {});
+// Whether a GET responds 404. Consul's `delete` commands succeed in that case, but warn.
+bool IsMissing(Api& api, const std::string& path, std::vector<http::QueryParameter> query = {});
 
-// A value as one line, whatever text it has.
+// A value as one line, whatever text it has. A list of strings is joined with commas.
 std::string OneLine(record::JsonView value);
 
-// These members of each object in a list, or else of its Status.
+// These members of each object in a list, or else of its Status. A column may be a JSON pointer.
 std::string ObjectTable(const boost::json::array& items, const std::vector<std::string>& columns);
+// One line for each member of an object, and of the objects in it.
+std::string FieldTable(record::JsonView object);
 
-// The table of the list at `path`, or `otherwise` for an empty one.
+// The table of the list at `path`. For `plural`, see ListTable.
 absl::StatusOr<Outcome> ShowListing(Api& api, const flags::Parsed& parsed, const std::string& path,
                                     std::vector<http::QueryParameter> query,
-                                    const std::vector<std::string>& columns, const char* otherwise);
+                                    const std::vector<std::string>& columns,
+                                    absl::string_view plural);
 
 }  // namespace konsul::ctl
 

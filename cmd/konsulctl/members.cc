@@ -107,7 +107,8 @@ absl::StatusOr<Outcome> RunMembers(Api& api, const flags::Parsed& parsed) {
     return Outcome{.error =
                        "No member is visible. With ACLs, this needs a token with node:read; set "
                        "-token-file or KONSUL_HTTP_TOKEN_FILE.",
-                   .code = kExitNoMembers};
+                   .code = kExitNoMembers,
+                   .explained = true};
   }
   if (rows.size() == 1) return Outcome{.code = kExitNoMembers};
   return Outcome::Ok(Table(rows));

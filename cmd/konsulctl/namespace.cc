@@ -142,7 +142,7 @@ json::value FromHcl(const json::value& value) {
 
 absl::StatusOr<Outcome> RunWrite(Api& api, const flags::Parsed& parsed) {
   const std::string& file = parsed.positional[0];
-  KONSUL_ASSIGN_OR_RETURN(const std::string text, file == "-" ? ReadValue(file) : ReadFile(file));
+  KONSUL_ASSIGN_OR_RETURN(const std::string text, ReadFile(file));
   const bool is_json = absl::StartsWith(absl::StripAsciiWhitespace(text), "{");
   const absl::StatusOr<json::object> read = is_json ? ParseObject(text) : hcl::Parse(text);
   if (!read.ok()) {

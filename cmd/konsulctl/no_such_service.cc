@@ -8,7 +8,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "cmd/flags/nearest.h"
 #include "cmd/konsulctl/json.h"
+#include "cmd/konsulctl/listing.h"
 
 namespace konsul::ctl {
 namespace {
@@ -50,6 +52,23 @@ std::string NoSuchService(Api& api, const std::string& id) {
   if (node.empty() || places.empty()) return absl::StrCat("Error! No such service: ", id);
   return absl::StrCat("Error! ", id, " is not on ", node, "; there is ",
                       absl::StrJoin(places, ", "), ": ask the agent there");
+}
+
+std::string SuggestService(Api& api, const std::string& name) {
+  const boost::json::value services = GetJson(api, "/v1/catalog/services").value_or(nullptr);
+  std::vector<std::string> names;
+  for (const auto& [each, tags] : record::JsonView(services).Members()) names.push_back(each);
+  const std::string hint = flags::DidYouMean(name, names);
+  return hint.empty() ? "." : hint;
+}
+
+void WarnOfUnknownService(Api& api, const flags::Parsed& parsed, Outcome& outcome) {
+  const std::string name = parsed.Get("service");
+  if (name.empty() || name.ends_with('*')) return;
+  const absl::StatusOr<boost::json::value> instances = GetJson(api, "/v1/catalog/service/" + name);
+  if (!instances.ok() || !record::JsonView(*instances).IsEmpty()) return;
+  outcome.AddNote(absl::StrCat("Warning: the catalog shows no service ", JsonString(name),
+                               SuggestService(api, name)));
 }
 
 }  // namespace konsul::ctl

@@ -4,13 +4,19 @@
 
 #include <string>
 
-#include "cmd/konsulctl/api.h"
+#include "cmd/konsulctl/command.h"
 
 namespace konsul::ctl {
 
 // "Error! ...", with the nodes that have one of this id or name. Suspends, to ask the catalog; what
 // that does not tell is left out.
 std::string NoSuchService(Api& api, const std::string& id);
+
+// ", did you mean web?" if the catalog has a similar service, or else ".". Suspends.
+std::string SuggestService(Api& api, const std::string& name);
+
+// Adds a warning if -service is an exact name that the catalog lacks. Suspends.
+void WarnOfUnknownService(Api& api, const flags::Parsed& parsed, Outcome& outcome);
 
 }  // namespace konsul::ctl
 

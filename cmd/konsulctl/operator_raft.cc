@@ -91,7 +91,7 @@ Command RaftListPeers() {
       "",
       "List Raft peers and their replication progress.\n\n"
       "The request is forwarded to the leader. -stale works without a leader but omits the\n"
-      "other servers' progress. See `konsulctl cluster peers` for more detail.",
+      "other servers' progress. See `konsulctl health` for their health.",
       {{"stale", Kind::kBool, "", "Read this server's local state; works without a leader."},
        {"detailed", Kind::kBool, "", "Accepted for Consul's scripts; progress is always shown."}},
       0,

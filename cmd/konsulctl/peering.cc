@@ -66,13 +66,14 @@ Result Establish(Api& api, const Parsed& parsed) {
 
 // Prints the part at `pointer` of a response: as JSON, or as the table that `rows` makes.
 Result ShowPart(Api& api, const Parsed& parsed, const std::string& path, const char* pointer,
-                Rows (*rows)(JsonView)) {
+                const char* plural, Rows (*rows)(JsonView)) {
   KONSUL_ASSIGN_OR_RETURN(auto query, WithMode(parsed, {}));
   KONSUL_ASSIGN_OR_RETURN(const std::string body, RequestBody(api, "GET", path, std::move(query)));
   const json::value response = record::ParseJson(body).value_or(nullptr);
   const JsonView part = JsonView(response).At(pointer);
   if (!part) return NotUnderstood();
-  return Outcome::Ok(WantsJson(parsed) ? json::serialize(part.Value()) + "\n" : Table(rows(part)));
+  return Outcome::Ok(WantsJson(parsed) ? json::serialize(part.Value()) + "\n"
+                                       : ListTable(rows(part), plural));
 }
 
 std::string CountOf(JsonView peering, const char* list) {
@@ -87,7 +88,7 @@ std::string MetaOf(JsonView peering) {
 }
 
 Result ListPeerings(Api& api, const Parsed& parsed) {
-  return ShowPart(api, parsed, "/v1/peerings", "", [](JsonView all) {
+  return ShowPart(api, parsed, "/v1/peerings", "", "peerings", [](JsonView all) {
     Rows rows = {{"Name", "State", "Imported Svcs", "Exported Svcs", "Meta"}};
     for (const JsonView each : all.List()) {
       rows.push_back({each["Name"].Text(), each["State"].Text(), CountOf(each, "ImportedServices"),
@@ -99,7 +100,7 @@ Result ListPeerings(Api& api, const Parsed& parsed) {
 
 Result ReadPeering(Api& api, const Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const std::string name, Required(parsed, "name"));
-  return ShowPart(api, parsed, "/v1/peering/" + name, "", [](JsonView one) {
+  return ShowPart(api, parsed, "/v1/peering/" + name, "", "peerings", [](JsonView one) {
     Rows rows = {
         {"Name:", one["Name"].Text()},
         {"ID:", one["ID"].Text()},
@@ -120,7 +121,7 @@ Result ReadPeering(Api& api, const Parsed& parsed) {
 Result ExportedToPeer(Api& api, const Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const std::string name, Required(parsed, "name"));
   return ShowPart(api, parsed, "/v1/peering/" + name, "/StreamStatus/ExportedServices",
-                  [](JsonView all) {
+                  "exported services", [](JsonView all) {
                     Rows rows;
                     for (const std::string& each : all.Texts()) rows.push_back({each});
                     return rows;
@@ -136,7 +137,7 @@ Result DeletePeering(Api& api, const Parsed& parsed) {
 }
 
 Result AllExported(Api& api, const Parsed& parsed) {
-  return ShowPart(api, parsed, "/v1/exported-services", "", [](JsonView all) {
+  return ShowPart(api, parsed, "/v1/exported-services", "", "exported services", [](JsonView all) {
     Rows rows = {{"Service", "Consumer Peers"}};
     for (const JsonView each : all.List()) {
       rows.push_back({mesh::Name::Of(each, "Service").Text(),

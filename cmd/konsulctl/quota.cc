@@ -9,7 +9,9 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "cmd/konsulctl/common_flags.h"
+#include "cmd/konsulctl/durations.h"
 #include "cmd/konsulctl/json.h"
+#include "cmd/konsulctl/object_commands.h"
 #include "cmd/konsulctl/table.h"
 #include "core/base/status.h"
 #include "core/record/json_view.h"
@@ -124,7 +126,7 @@ Result ListQuotas(Api& api, const Parsed& parsed) {
                       Limit(limits, "Watches"), Bool(each, "Suspended") ? "true" : "false",
                       Text(each, "Description")});
     }
-    return Table(rows);
+    return ListTable(rows, "tokens with limits");
   });
 }
 
@@ -217,10 +219,21 @@ Result Configure(Api& api, const Parsed& parsed) {
           {absl::StrCat(each.member, ":"),
            absl::StrFormat("%.15g", Decimal(JsonView(settings, "Prices").Object(), each.member))});
     }
-    rows.push_back({"FlushInterval:", Text(settings, "FlushInterval")});
+    rows.push_back({"FlushInterval:", ShowDuration(Text(settings, "FlushInterval"))});
     rows.push_back({"RetentionDays:", absl::StrCat(Number(settings, "RetentionDays"))});
     return Table(rows);
   });
+}
+
+ObjectKind Budgets() {
+  return {.words = "usage budget",
+          .noun = "budget",
+          .plural = "budgets",
+          .argument = "NAMESPACE",
+          .list_path = "/v1/usage/budgets",
+          .path = "/v1/usage/budget",
+          .key = "Namespace",
+          .found_in_list = true};
 }
 
 Result ListBudgets(Api& api, const Parsed& parsed) {
@@ -231,7 +244,7 @@ Result ListBudgets(Api& api, const Parsed& parsed) {
                       Fixed(each, "Spent"), Fixed(each, "Forecast"), Text(each, "Currency"),
                       Text(each, "State")});
     }
-    return Table(rows);
+    return ListTable(rows, "budgets");
   });
 }
 
@@ -247,7 +260,7 @@ Result SetBudget(Api& api, const Parsed& parsed) {
 std::string IdleText(const object& idle) {
   const std::string since = Text(idle, "ObservedSince");
   if (!Bool(idle, "Observed")) {
-    return absl::StrCat("Usage has not been observed for ", Text(idle, "For"), " yet",
+    return absl::StrCat("Usage has not been observed for ", ShowDuration(Text(idle, "For")), " yet",
                         since.empty() ? "" : ", only since ", since,
                         ". Use -for to ask about a shorter period.\n");
   }
@@ -278,7 +291,7 @@ std::vector<Command> QuotaCommands() {
   for (const Setting& each : kLimits) limits.push_back(Option(each.flag, "N", each.help));
   std::vector<flags::Flag> settings = {
       Option("currency", "CODE", "Currency of prices and budgets, such as EUR."),
-      Option("flush-interval", "TIME", "How often each server stores its counts."),
+      Option("flush-interval", "DURATION", "How often each server stores its counts."),
       Option("retention-days", "N", "How long daily usage is kept.")};
   for (const Setting& each : kPrices) settings.push_back(Option(each.flag, "AMOUNT", each.help));
   const std::vector<flags::Flag> report = {
@@ -289,10 +302,10 @@ std::vector<Command> QuotaCommands() {
       Option("service", "NAME", "Report only this service."),
       {"csv", Kind::kBool, "", "Print CSV.", {}}};
   const std::vector<flags::Flag> idle = {
-      Option("for", "TIME", "Minimum time without use; by default 720h."),
+      Option("for", "DURATION", "Minimum time without use; by default 30d."),
       Option("limit", "N", "Maximum entries of each kind; by default 100.")};
   return {
-      {"quota show",
+      {"quota read",
        "[ACCESSOR]",
        "Show the rate and watch limits of a namespace or token.",
        {},
@@ -306,9 +319,11 @@ std::vector<Command> QuotaCommands() {
        0,
        0,
        ListQuotas},
-      {"quota set", "ACCESSOR", "Limit a token.\n\nOmitted limits are unchanged.", limits, 1, 1,
-       SetQuota},
-      {"quota clear", "ACCESSOR", "Remove a token's limits and suspension.", {}, 1, 1, ClearQuota},
+      {"quota write", "ACCESSOR",
+       "Limit a token.\n\nOmitted limits are unchanged. To limit a team, use `konsulctl namespace "
+       "update`.",
+       limits, 1, 1, SetQuota},
+      {"quota delete", "ACCESSOR", "Remove a token's limits and suspension.", {}, 1, 1, ClearQuota},
       {"quota suspend",
        "ACCESSOR",
        "Refuse a token's requests and end its watches.",
@@ -322,20 +337,22 @@ std::vector<Command> QuotaCommands() {
        Report},
       {"usage settings", "", "Show or update the price list and metering settings.", settings, 0, 0,
        Configure},
-      {"usage budgets",
+      {"usage budget list",
        "",
        "List budgets with this month's cost and forecast.",
        {},
        0,
        0,
        ListBudgets},
-      {"usage set-budget",
+      ObjectCommand<Budgets, Verb::kRead>(),
+      {"usage budget write",
        "NAMESPACE AMOUNT",
        "Set a monthly budget; 0 removes it.",
        {},
        2,
        2,
        SetBudget},
+      ObjectCommand<Budgets, Verb::kDelete>(),
       {"usage idle", "", "List services, keys and tokens that are not in use.", idle, 0, 0, Idle},
   };
 }

@@ -57,7 +57,7 @@ absl::StatusOr<std::optional<std::string>> ReplacedFile::Read() const {
   if (IsStream(path_)) {
     return absl::InvalidArgumentError(absl::StrCat("Error! ", path_, " is no regular file"));
   }
-  KONSUL_ASSIGN_OR_RETURN(std::string content, ReadFile(path_));
+  KONSUL_ASSIGN_OR_RETURN(std::string content, ReadBytes(path_));
   return std::optional<std::string>(std::move(content));
 }
 

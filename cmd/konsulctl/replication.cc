@@ -12,8 +12,10 @@
 #include "absl/strings/str_split.h"
 #include "cmd/konsulctl/commands.h"
 #include "cmd/konsulctl/common_flags.h"
+#include "cmd/konsulctl/durations.h"
 #include "cmd/konsulctl/json.h"
 #include "cmd/konsulctl/kv_secret.h"
+#include "cmd/konsulctl/object_commands.h"
 #include "cmd/konsulctl/replication_text.h"
 #include "cmd/konsulctl/snapshot_text.h"
 #include "cmd/konsulctl/table.h"
@@ -189,7 +191,17 @@ absl::StatusOr<Outcome> RunRuleList(Api& api, const flags::Parsed& parsed) {
                     Text(rule, "Mode") == "shared" ? "any" : Text(rule, "Writer"),
                     absl::StrJoin(Texts(rule, "Datacenters"), ",")});
   }
-  return Show(parsed, reply, rules.empty() ? "No prefixes are replicated.\n" : Table(rows));
+  return Show(parsed, reply, ListTable(rows, "replicated prefixes"));
+}
+
+ObjectKind ReplicatedPrefixes() {
+  return {.words = "replication kv",
+          .noun = "replicated prefix",
+          .plural = "replicated prefixes",
+          .argument = "PREFIX",
+          .list_path = kRules,
+          .key = "Prefix",
+          .found_in_list = true};
 }
 
 // PUTs `body`, honoring -local and -dry-run.
@@ -224,7 +236,7 @@ absl::StatusOr<Outcome> RunRuleAdd(Api& api, const flags::Parsed& parsed) {
       SecretsIn(api.Call("GET", kv::kSecretPrefixesPath)).value_or(kv::SecretPrefixes());
   for (const std::string& each : secrets.prefixes) {
     if (!each.starts_with(prefix) && !prefix.starts_with(each)) continue;
-    absl::StrAppend(&done, "Secret marks are per datacenter: run `konsulctl kv secret mark ",
+    absl::StrAppend(&done, "Secret marks are per datacenter: run `konsulctl kv secret write ",
                     JsonString(each), "` in the others.\n");
   }
   return Configure(api, parsed, kRules, rule, done);
@@ -256,7 +268,7 @@ absl::StatusOr<Outcome> DrStatus(Api& api, const flags::Parsed& parsed, const ch
   if (!role.empty()) {
     rows.push_back({"Epoch", absl::StrCat(Number(role, "Epoch"))});
     rows.push_back({"Failover", Bool(role, "Automatic")
-                                    ? "automatic after " + Text(role, "FailoverAfter")
+                                    ? "automatic after " + ShowDuration(Text(role, "FailoverAfter"))
                                     : "manual"});
     rows.push_back({"Lost writes", absl::StrCat(Number(status, "LostWrites"))});
   }
@@ -338,7 +350,8 @@ std::vector<Command> ReplicationCommands() {
        0,
        +[](Api& api, Parsed parsed) { return ListConflicts(api, parsed, false); }},
       {"replication kv list", "", "List the replicated KV prefixes.", {}, 0, 0, RunRuleList},
-      {"replication kv add",
+      ObjectCommand<ReplicatedPrefixes, Verb::kRead>(),
+      {"replication kv write",
        "PREFIX",
        "Replicate a KV prefix between datacenters.\n\n"
        "A mirrored prefix has one writer. A shared prefix accepts writes everywhere; the last\n"
@@ -351,7 +364,7 @@ std::vector<Command> ReplicationCommands() {
        1,
        1,
        RunRuleAdd},
-      {"replication kv remove",
+      {"replication kv delete",
        "PREFIX",
        "Stop replicating a KV prefix, keeping its keys.",
        {local},
@@ -367,7 +380,7 @@ std::vector<Command> ReplicationCommands() {
         {"witness", Kind::kString, "DC",
          "A third datacenter that rules out two writable primaries."},
         {"automatic", Kind::kBool, "", "Fail over automatically. Needs -witness."},
-        {"failover-after", Kind::kString, "TIME",
+        {"failover-after", Kind::kString, "DURATION",
          "Time without contact before an automatic failover; at least 5s. Default: 15s."},
         local,
         dry_run},

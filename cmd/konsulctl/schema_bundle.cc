@@ -51,7 +51,7 @@ absl::StatusOr<std::string> BundleSchema(const std::string& path, const std::str
           absl::StrCat(path, " refers to more than ", kBundledFilesMax, " files"));
     }
     KONSUL_ASSIGN_OR_RETURN(const std::string content, ReadFile(folder / file));
-    auto schema = jsonschema::Parse(absl::StripPrefix(content, "\xEF\xBB\xBF"));
+    auto schema = jsonschema::Parse(content);
     if (!schema.ok())
       return absl::FailedPreconditionError(absl::StrCat(file, ": ", schema.status().message()));
     CollectFiles(record::JsonView(*schema), file, files);

@@ -15,8 +15,7 @@
 #include "cmd/konsulctl/command.h"
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/json.h"
-#include "cmd/konsulctl/listing.h"
-#include "cmd/konsulctl/table.h"
+#include "cmd/konsulctl/object_commands.h"
 #include "core/base/status.h"
 #include "core/record/json_view.h"
 
@@ -33,56 +32,38 @@ absl::StatusOr<std::string> Get(Api& api, const Parsed& parsed, const std::strin
   return RequestBody(api, "GET", path, std::move(query));
 }
 
-std::string Joined(const boost::json::object& object, const char* key) {
-  const std::vector<std::string> texts = record::JsonView(object, key).Texts();
-  return texts.empty() ? "-" : absl::StrJoin(texts, ",");
-}
-
-Result Show(const Parsed& parsed, const std::string& body, const std::string& list) {
-  if (WantsJson(parsed)) return Outcome::Ok(body + "\n");
-  KONSUL_ASSIGN_OR_RETURN(const boost::json::array segments, ParseArray(list));
-  std::vector<std::vector<std::string>> rows = {{"Name", "Discover", "CIDRs", "Description"}};
-  for (const boost::json::value& each : segments) {
-    if (!each.is_object()) return NotUnderstood();
-    const boost::json::object& segment = each.get_object();
-    rows.push_back({Text(segment, "Name"), Joined(segment, "Discover"), Joined(segment, "CIDRs"),
-                    Text(segment, "Description")});
+// Each flag may hold several items, separated by commas.
+absl::Status SplitLists(Api&, const Parsed&, boost::json::object& body, Outcome&) {
+  for (const char* member : {"CIDRs", "Discover"}) {
+    const std::vector<std::string> items = absl::StrSplit(
+        absl::StrJoin(record::JsonView(body, member).Texts(), ","), ',', absl::SkipEmpty());
+    body[member] = boost::json::value_from(items);
   }
-  return Outcome::Ok(Table(rows));
+  return absl::OkStatus();
 }
 
-std::string PathOf(const Parsed& parsed) { return "/v1/segment/" + parsed.positional[0]; }
-
-Result List(Api& api, const Parsed& parsed) {
-  KONSUL_ASSIGN_OR_RETURN(const std::string body, Get(api, parsed, "/v1/segments"));
-  return Show(parsed, body, body);
-}
-
-Result Read(Api& api, const Parsed& parsed) {
-  KONSUL_ASSIGN_OR_RETURN(const std::string body, Get(api, parsed, PathOf(parsed)));
-  return Show(parsed, body, absl::StrCat("[", body, "]"));
-}
-
-Result Write(Api& api, const Parsed& parsed) {
-  const auto list = [&](const std::string& flag) {
-    std::vector<std::string> items;
-    for (const std::string& value : ValuesOf(parsed, flag)) {
-      for (const absl::string_view item : absl::StrSplit(value, ',', absl::SkipEmpty())) {
-        items.push_back(JsonString(item));
-      }
-    }
-    return absl::StrCat("[", absl::StrJoin(items, ","), "]");
-  };
-  const std::string body =
-      absl::StrCat(R"({"Description":)", JsonString(parsed.Get("description")), R"(,"CIDRs":)",
-                   list("cidr"), R"(,"Discover":)", list("discover"), "}");
-  KONSUL_RETURN_IF_ERROR(RequestBody(api, "PUT", PathOf(parsed), {}, body).status());
-  return Outcome::Ok(absl::StrCat("Wrote segment ", parsed.positional[0], "\n"));
-}
-
-Result Delete(Api& api, const Parsed& parsed) {
-  KONSUL_RETURN_IF_ERROR(RequestBody(api, "DELETE", PathOf(parsed), {}).status());
-  return Outcome::Ok(absl::StrCat("Deleted segment ", parsed.positional[0], "\n"));
+ObjectKind Segments() {
+  return {
+      .words = "segment",
+      .noun = "network segment",
+      .plural = "network segments",
+      .short_noun = "segment",
+      .list_path = "/v1/segments",
+      .path = "/v1/segment",
+      .read_as_row = true,
+      .columns = {"Name", "Discover", "CIDRs", "Description"},
+      .write_help =
+          "Once a segment is defined, clients discover only their own segment and those in its\n"
+          "-discover list. Unassigned nodes and clients are in the segment \"default\".",
+      .members = {{"Description",
+                   {"description", Kind::kString, "TEXT", "Description of the segment."}},
+                  {"CIDRs",
+                   {"cidr", Kind::kList, "CIDR",
+                    "Network whose clients and nodes it has. May be repeated."}},
+                  {"Discover",
+                   {"discover", Kind::kList, "NAME",
+                    "Segment that it may discover, or *. May be repeated."}}},
+      .prepare = SplitLists};
 }
 
 Result Check(Api& api, const Parsed& parsed) {
@@ -109,31 +90,21 @@ Result Nftables(Api& api, const Parsed& parsed) {
 }  // namespace
 
 std::vector<Command> SegmentCommands() {
-  return {
-      {"segment list", "", "List network segments.", WithReadFlags({}), 0, 0, List},
-      {"segment read", "NAME", "Show a network segment.", WithReadFlags({}), 1, 1, Read},
-      {"segment write",
-       "NAME",
-       "Create or replace a network segment.\n\n"
-       "Once a segment is defined, clients discover only their own segment and those in its\n"
-       "-discover list. Unassigned nodes and clients are in the segment \"default\".",
-       {{"description", Kind::kString, "TEXT", "Description of the segment."},
-        {"cidr", Kind::kList, "CIDR", "Network whose clients and nodes it has. May be repeated."},
-        {"discover", Kind::kList, "NAME", "Segment that it may discover, or *. May be repeated."}},
-       1,
-       1,
-       Write},
-      {"segment delete", "NAME", "Delete a network segment.", {}, 1, 1, Delete},
-      {"segment check", "FROM TO",
-       "Test whether one segment may discover another.\n\nExits with 1 if it may not.",
-       WithReadFlags({}), 2, 2, Check},
-      {"segment nftables", "",
-       "Print nftables rules that enforce the segments on service ports.\n\n"
-       "Load them with `nft -f`. They replace the table inet konsul_segments, and no other.",
-       WithReadFlags({{"node", Kind::kString, "NAME", "Protect the services of this node."},
-                      {"segment", Kind::kString, "NAME", "Protect the services of this segment."}}),
-       0, 0, Nftables},
-  };
+  std::vector<Command> all;
+  AddObjectCommands<Segments>(all);
+  all.insert(
+      all.end(),
+      {{"segment check", "FROM TO",
+        "Test whether one segment may discover another.\n\nExits with 1 if it may not.",
+        WithReadFlags({}), 2, 2, Check},
+       {"segment nftables", "",
+        "Print nftables rules that enforce the segments on service ports.\n\n"
+        "Load them with `nft -f`. They replace the table inet konsul_segments, and no other.",
+        WithReadFlags(
+            {{"node", Kind::kString, "NAME", "Protect the services of this node."},
+             {"segment", Kind::kString, "NAME", "Protect the services of this segment."}}),
+        0, 0, Nftables}});
+  return all;
 }
 
 }  // namespace konsul::ctl

@@ -46,7 +46,7 @@ void Take(const boost::json::object& file, std::initializer_list<const char*> ke
 
 // Adds those of a file as the agent's own configuration has them.
 absl::Status ReadDefinitions(const std::string& path, Definitions& all) {
-  KONSUL_ASSIGN_OR_RETURN(const std::string text, path == "-" ? ReadValue(path) : ReadFile(path));
+  KONSUL_ASSIGN_OR_RETURN(const std::string text, ReadFile(path));
   const auto bad = [&](absl::string_view why) {
     return absl::FailedPreconditionError(absl::StrCat("Error! ", path, ": ", why));
   };

@@ -8,6 +8,7 @@
 #include "cmd/konsulctl/commands.h"
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/json.h"
+#include "cmd/konsulctl/object_commands.h"
 #include "core/base/status.h"
 
 namespace konsul::ctl {
@@ -15,15 +16,12 @@ namespace {
 
 using flags::Kind;
 
-absl::Status CheckDuration(const flags::Parsed& parsed, const std::string& flag) {
-  if (!parsed.Has(flag) || flags::ParseDuration(parsed.Get(flag))) return absl::OkStatus();
-  return absl::InvalidArgumentError(
-      absl::StrCat("-", flag, ": \"", parsed.Get(flag), "\" is not a duration like 15s or 1m30s"));
-}
-
 absl::StatusOr<Outcome> RunCreate(Api& api, const flags::Parsed& parsed) {
-  KONSUL_RETURN_IF_ERROR(CheckDuration(parsed, "ttl"));
-  KONSUL_RETURN_IF_ERROR(CheckDuration(parsed, "lock-delay"));
+  for (const std::string flag : {"ttl", "lock-delay"}) {
+    // An unset shell variable must not create a session that never expires.
+    if (parsed.Has(flag) && parsed.Get(flag).empty())
+      return absl::InvalidArgumentError("-" + flag + " is empty");
+  }
   boost::json::object session;
   for (const auto& [flag, field] :
        std::vector<std::pair<std::string, std::string>>{{"name", "Name"},
@@ -64,8 +62,14 @@ absl::StatusOr<Outcome> RunRenew(Api& api, const flags::Parsed& parsed) {
 
 absl::StatusOr<Outcome> RunDestroy(Api& api, const flags::Parsed& parsed) {
   const std::string& id = parsed.positional[0];
+  const absl::StatusOr<boost::json::value> found = GetJson(api, "/v1/session/info/" + id);
   KONSUL_ASSIGN_OR_RETURN(const http::Response reply,
                           api.Call("PUT", absl::StrCat("/v1/session/destroy/", id)));
+  if (found.ok() && record::JsonView(*found).IsEmpty()) {
+    Outcome nothing = NothingToDelete(parsed, "No such session: " + id);
+    if (WantsJson(parsed)) nothing.out = reply.body + "\n";
+    return nothing;
+  }
   if (WantsJson(parsed)) return Outcome::Ok(absl::StrCat(reply.body, "\n"));
   return Outcome::Ok(absl::StrCat("Success! Session destroyed: ", id, "\n"));
 }
@@ -73,7 +77,7 @@ absl::StatusOr<Outcome> RunDestroy(Api& api, const flags::Parsed& parsed) {
 }  // namespace
 
 Command SessionCreate() {
-  return {"session create",
+  return {"session write",
           "",
           "Create a session and print its ID.\n\n"
           "A session can hold locks (a KV write with ?acquire=ID). It is invalidated when it is\n"
@@ -111,12 +115,11 @@ Command SessionRenew() {
 }
 
 Command SessionDestroy() {
-  return {"session destroy",
+  return {"session delete",
           "ID",
           "Destroy a session.\n\n"
-          "Releases its locks or deletes their keys, according to its behavior. Succeeds even if\n"
-          "the session does not exist.",
-          {},
+          "Releases its locks or deletes their keys, according to its behavior.",
+          {IfExistsFlag()},
           1,
           1,
           RunDestroy};

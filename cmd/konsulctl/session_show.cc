@@ -38,7 +38,7 @@ std::string TableOf(const boost::json::array& sessions) {
     rows.push_back({Text(session, "ID"), Or(Text(session, "Name"), "-"), Text(session, "Node"),
                     Or(Text(session, "TTL"), "-"), Text(session, "Behavior"), LockDelay(session)});
   }
-  return Table(rows);
+  return ListTable(rows, "sessions");
 }
 
 absl::StatusOr<http::Response> Read(Api& api, const flags::Parsed& parsed,
@@ -47,19 +47,13 @@ absl::StatusOr<http::Response> Read(Api& api, const flags::Parsed& parsed,
   return api.Call("GET", path, std::move(query));
 }
 
-absl::StatusOr<Outcome> Listed(Api& api, const flags::Parsed& parsed, const std::string& path) {
+absl::StatusOr<Outcome> RunList(Api& api, const flags::Parsed& parsed) {
+  const std::string path =
+      parsed.positional.empty() ? "/v1/session/list" : "/v1/session/node/" + parsed.positional[0];
   KONSUL_ASSIGN_OR_RETURN(const http::Response reply, Read(api, parsed, path));
   if (WantsJson(parsed)) return Outcome::Ok(absl::StrCat(reply.body, "\n"));
   KONSUL_ASSIGN_OR_RETURN(const boost::json::array sessions, ParseArray(reply.body));
   return Outcome::Ok(TableOf(sessions));
-}
-
-absl::StatusOr<Outcome> RunList(Api& api, const flags::Parsed& parsed) {
-  return Listed(api, parsed, "/v1/session/list");
-}
-
-absl::StatusOr<Outcome> RunNode(Api& api, const flags::Parsed& parsed) {
-  return Listed(api, parsed, absl::StrCat("/v1/session/node/", parsed.positional[0]));
 }
 
 absl::StatusOr<Outcome> RunInfo(Api& api, const flags::Parsed& parsed) {
@@ -92,16 +86,14 @@ absl::StatusOr<Outcome> RunInfo(Api& api, const flags::Parsed& parsed) {
 
 Command SessionInfo() {
   return {
-      "session info", "ID", "Show a session. Fails if it does not exist.", WithReadFlags({}), 1, 1,
+      "session read", "ID", "Show a session. Fails if it does not exist.", WithReadFlags({}), 1, 1,
       RunInfo};
 }
 
-Command SessionNode() {
-  return {"session node", "NODE", "List a node's sessions.", WithReadFlags({}), 1, 1, RunNode};
-}
-
 Command SessionList() {
-  return {"session list", "", "List all sessions.", WithReadFlags({}), 0, 0, RunList};
+  return {
+      "session list", "[NODE]", "List all sessions, or those of a node.", WithReadFlags({}), 0, 1,
+      RunList};
 }
 
 }  // namespace konsul::ctl

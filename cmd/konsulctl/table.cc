@@ -30,4 +30,8 @@ std::string Table(const std::vector<std::vector<std::string>>& cells) {
   return out;
 }
 
+std::string ListTable(const std::vector<std::vector<std::string>>& rows, absl::string_view plural) {
+  return rows.size() > 1 ? Table(rows) : absl::StrCat("No ", plural, ".\n");
+}
+
 }  // namespace konsul::ctl

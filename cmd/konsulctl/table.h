@@ -5,11 +5,15 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/string_view.h"
+
 namespace konsul::ctl {
 
 // Rows of the same length, each column as wide as its widest cell, two blanks between; no blanks at
 // the ends of lines. Cells are plain text without line breaks.
 std::string Table(const std::vector<std::vector<std::string>>& rows);
+// The Table of a header and its rows. Without rows, one line instead: "No PLURAL."
+std::string ListTable(const std::vector<std::vector<std::string>>& rows, absl::string_view plural);
 
 }  // namespace konsul::ctl
 

@@ -163,7 +163,7 @@ class World {
 
   Value File(Arguments& arguments) const {
     sight_.read_files = true;
-    const auto content = ReadFile(arguments.Text(0));
+    const auto content = ReadBytes(arguments.Text(0));
     if (content.ok()) return Value(*content);
     sight_.absent.insert(absl::StrCat("the file ", arguments.Text(0)));
     return Value("");

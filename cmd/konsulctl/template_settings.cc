@@ -49,7 +49,7 @@ absl::StatusOr<TemplateSpec> SpecOf(const std::string& text, const flags::Parsed
   const std::vector<std::string> parts = absl::StrSplit(text, absl::MaxSplits(':', 2));
   TemplateSpec spec{.name = parts[0]};
   if (spec.name.empty()) return absl::InvalidArgumentError("-template names no file");
-  KONSUL_ASSIGN_OR_RETURN(spec.text, ReadFile(spec.name));
+  KONSUL_ASSIGN_OR_RETURN(spec.text, ReadBytes(spec.name));
   if (parts.size() > 1) spec.destination = parts[1];
   if (parts.size() > 2 && !parts[2].empty()) spec.command = ProgramOf(parsed, {parts[2]});
   return spec;
@@ -191,7 +191,7 @@ absl::StatusOr<TemplateSpec> SpecOf(const Block& block, const std::string& file,
   }
   spec.name = source.value_or(file);
   if (source) {
-    KONSUL_ASSIGN_OR_RETURN(spec.text, ReadFile(*source));
+    KONSUL_ASSIGN_OR_RETURN(spec.text, ReadBytes(*source));
   } else {
     spec.text = *contents;
   }
@@ -278,8 +278,7 @@ absl::Status ReadAuth(const Block& auth, std::string& basic_auth) {
 }
 
 absl::StatusOr<json::value> ParseConfigFile(const std::string& file) {
-  KONSUL_ASSIGN_OR_RETURN(const std::string content, ReadFile(file));
-  const absl::string_view text = absl::StripPrefix(content, "\xEF\xBB\xBF");
+  KONSUL_ASSIGN_OR_RETURN(const std::string text, ReadFile(file));
   absl::StatusOr<json::value> read = absl::StartsWith(absl::StripLeadingAsciiWhitespace(text), "{")
                                          ? record::ParseJson(text)
                                          : absl::StatusOr<json::value>(hcl::Parse(text));

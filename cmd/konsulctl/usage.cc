@@ -6,12 +6,14 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "cmd/konsulctl/chaos.h"
 #include "cmd/konsulctl/commands.h"
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/confirm.h"
+#include "cmd/konsulctl/durations.h"
 #include "cmd/konsulctl/examples.h"
 #include "core/base/status.h"
 
@@ -76,34 +78,67 @@ namespace {
 
 // Headings of the list of all commands, each with the first words of those below it.
 constexpr std::pair<const char*, const char*> kTopics[] = {
+    {"Cluster health", "health doctor wait"},
     {"Keys and values", "kv txn watch template lock session event"},
-    {"Services", "catalog services maint explain dependencies scorecard new"},
+    {"Services", "catalog services query maint explain dependencies scorecard new"},
     {"Incidents and capacity", "timeline alert anomaly remediation capacity"},
-    {"Other systems", "discover sync export-changes"},
+    {"Other systems", "discover sync"},
     {"Service mesh", "connect config intention troubleshoot"},
     {"Declarative configuration", "apply diff export"},
     {"Members", "members join leave force-leave reload monitor debug keyring keygen rtt"},
-    {"Servers", "status info cluster operator snapshot backup migrate"},
+    {"Servers", "info cluster operator snapshot backup migrate"},
     {"Datacenters", "federation replication dr peering"},
-    {"Edge nodes and devices", "edge device rollout"},
+    {"Edge nodes and devices", "edge device"},
     {"Teams", "namespace quota usage"},
     {"Network segments", "segment"},
     {"Security", "acl login logout credentials tls audit"},
     {"Chaos experiments", "chaos"},
     {"This program", "ask mcp version completion man"}};
 
+// With the usage line and the footer, these fill 24 lines.
+constexpr std::pair<const char*, const char*> kEveryday[] = {
+    {"health", "Show the servers, failing checks and firing alerts"},
+    {"timeline", "Show what changed, and why a service failed"},
+    {"alert", "List alerts; manage rules, silences and destinations"},
+    {"wait", "Wait for a leader, members, a healthy service or a key"},
+    {"doctor", "Check a cluster for the mistakes of a production set-up"},
+    {"catalog", "List nodes and services, and their owners"},
+    {"services", "Register and deregister services"},
+    {"maint", "Take a node or service out of service"},
+    {"kv", "Read and write keys; show and roll back their history"},
+    {"lock", "Run a command while holding a lock"},
+    {"watch", "Run a command when a key or service changes"},
+    {"template", "Render files from keys and services"},
+    {"intention", "Allow or deny connections in the service mesh"},
+    {"config", "Manage the service mesh's config entries"},
+    {"apply", "Make the cluster match YAML files"},
+    {"members", "List the agents of the cluster"},
+    {"acl", "Manage tokens, policies and roles"},
+    {"namespace", "Onboard teams and set their quotas"},
+    {"snapshot", "Save and restore the cluster's state"},
+    {"backup", "Schedule and test backups"}};
+
 std::string Overview() {
   std::string out;
-  for (const auto& [heading, words] : kTopics) {
-    absl::StrAppend(&out, heading, "\n  ", words, "\n");
+  for (const auto& [word, help] : kEveryday) absl::StrAppendFormat(&out, "  %-11s%s\n", word, help);
+  return out +
+         "\n`konsulctl help COMMAND` describes a command, `konsulctl help all` lists every\n"
+         "command, and `konsulctl ask QUESTION` finds one.\n";
+}
+
+// Validates the flags that take a duration, and converts them to the syntax of the API.
+absl::Status ConvertDurations(const Command& command, flags::Parsed& parsed) {
+  for (const flags::Flag& flag : command.flags) {
+    if (flag.placeholder != kDurationPlaceholder || parsed.Get(flag.name).empty()) continue;
+    std::string& text = parsed.values[flag.name].back();
+    const std::optional<std::string> converted = GoDuration(text);
+    if (!converted) {
+      return absl::InvalidArgumentError(
+          absl::StrCat("-", flag.name, ": \"", text, "\" is not a duration like 15s, 1h30m or 7d"));
+    }
+    text = *converted;
   }
-  return absl::StrCat(
-      out,
-      "\n`konsulctl ask QUESTION` finds a command."
-      "\n`konsulctl help COMMAND` describes a command or group, `konsulctl help all` "
-      "lists\nevery command, and `konsulctl help flags` the flags that they share.\n\n"
-      "Exit codes: ",
-      ExitCodes());
+  return absl::OkStatus();
 }
 
 }  // namespace
@@ -117,20 +152,21 @@ std::string AllCommands() {
     for (const std::string& word : first) {
       for (const Command& command : commands) {
         if (WordsOf(command).front() != word) continue;
-        constexpr size_t kColumn = 31;
+        constexpr size_t kColumn = 32;
         const size_t blanks = kColumn - std::min(command.words.size(), kColumn - 1);
         absl::StrAppend(&out, "  ", command.words, std::string(blanks, ' '),
                         FirstLine(command.help), "\n");
       }
     }
   }
-  return out;
+  return absl::StrCat(out, "\nExit codes: ", ExitCodes());
 }
 
 std::string Usage(const Words& group) {
   if (group == Words{"chaos"}) return ChaosUsage();
-  std::string out = "Usage: konsulctl COMMAND [FLAGS] [ARGUMENTS]\n\n";
+  std::string out = "Usage: konsulctl COMMAND [FLAGS] [ARGUMENTS]\n";
   if (group.empty()) return out + Overview();
+  out += "\n";
   for (const Command& command : Commands()) {
     if (!BeginsWith(WordsOf(command), group)) continue;
     absl::StrAppend(&out, "  ", command.words, command.arguments.empty() ? "" : " ",
@@ -156,10 +192,11 @@ absl::StatusOr<flags::Parsed> ParseFor(const Command& command, const Words& args
   }
   const std::string format = parsed.Get("format", "pretty");
   if (format != "json" && format != "pretty" &&
-      !(format == "backstage" && command.words == "catalog export")) {
+      !(format == "backstage" && command.words == "catalog backstage")) {
     return absl::InvalidArgumentError(
         absl::StrCat("-format is pretty or json, not \"", format, "\""));
   }
+  KONSUL_RETURN_IF_ERROR(ConvertDurations(command, parsed));
   return parsed;
 }
 
@@ -179,7 +216,8 @@ std::vector<std::pair<std::string, std::string>> EnvironmentVariables() {
 }
 
 absl::string_view ExitCodes() {
-  return "0 success, 1 failure or not found, 2 usage error. `lock` and `chaos` have more.\n";
+  return "0 success, 1 failure or not found, 2 usage error, 3 problems or changes found.\n"
+         "`lock` and `chaos` have more.\n";
 }
 
 }  // namespace konsul::ctl

@@ -97,13 +97,14 @@ struct JwtProvider final : JwtVerifier {
   absl::Status Download(api::Node& node, Runtime::KeySet& set) const {
     std::string url = jwks_url, issuer, discovery;
     if (url.empty()) {
+      // Providers show the URL of the document itself, so it is accepted too.
+      constexpr absl::string_view kDocument = "/.well-known/openid-configuration";
       // Entra ID lists an application's own signing keys only with "?appid=".
       const absl::string_view given = discovery_url, path = given.substr(0, given.find('?'));
-      const absl::string_view base = absl::StripSuffix(path, "/"),
+      const absl::string_view base = absl::StripSuffix(absl::StripSuffix(path, kDocument), "/"),
                               query = given.substr(path.size());
-      KONSUL_ASSIGN_OR_RETURN(
-          const json::value document,
-          FetchJson(node, absl::StrCat(base, "/.well-known/openid-configuration", query), ca));
+      KONSUL_ASSIGN_OR_RETURN(const json::value document,
+                              FetchJson(node, absl::StrCat(base, kDocument, query), ca));
       url = TextAt(document, "/jwks_uri");
       issuer = TextAt(document, "/issuer");
       discovery = json::serialize(document);

@@ -25,6 +25,8 @@ api::Answer ListSecretPrefixes(api::Call& call) {
     for (const std::string& each : secrets.prefixes) {
       if (rights == nullptr || !policy::DeniesPrefix(*rights, api::Resource::kKey, each)) {
         json.String(each);
+      } else {
+        call.caller.filtered = true;
       }
     }
     json.EndArray();

@@ -136,8 +136,15 @@ Answer List(Call& call) {
       Write(std::move(query), with_token, json);
     return absl::OkStatus();
   };
+  // As in Consul, only a hidden query with a name marks the response as filtered.
+  const auto visible = [manages = Manages(call.caller)](
+                           const policy::Authorizer& rights, absl::string_view,
+                           absl::string_view value) -> absl::StatusOr<bool> {
+    KONSUL_ASSIGN_OR_RETURN(const PreparedQuery query, record::Decode<PreparedQuery>(value));
+    return manages || !IsNamed(query) || rights.Reads(api::Resource::kQuery, query.name);
+  };
   return api::ListReply(call, std::move(tables),
-                        {.table = Table::kQueries, .write = write, .visible = &api::AlwaysVisible});
+                        {.table = Table::kQueries, .write = write, .visible = visible});
 }
 
 Answer One(Call& call) {

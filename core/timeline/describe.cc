@@ -136,7 +136,7 @@ Change Describer::OfKey(absl::string_view key, uint64_t index, const char* verb,
   return {.index = index,
           .kind = "kv",
           .summary = absl::StrCat("key ", key, " was ", verb),
-          .hint = absl::StrCat("No history. To record it: konsulctl kv history-rule set", flags_,
+          .hint = absl::StrCat("No history. To record it: konsulctl kv history-rule write", flags_,
                                " ", KeyArgument(prefix)),
           .object = absl::StrCat("key ", key),
           .weight = 1};

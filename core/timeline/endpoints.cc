@@ -7,6 +7,7 @@
 #include "absl/strings/str_split.h"
 #include "core/api/parameters.h"
 #include "core/api/reply.h"
+#include "core/api/segments.h"
 #include "core/base/status.h"
 #include "core/mesh/config/entry.h"
 #include "core/mesh/config/request.h"
@@ -46,7 +47,13 @@ absl::StatusOr<size_t> LimitOf(const http::Request& request) {
 api::Answer ShowTimeline(api::Call& call) {
   const http::Request& request = call.request;
   if (call.rest.empty()) return absl::InvalidArgumentError("Missing service name");
-  Question question{.service = std::string(call.rest),
+  const bool is_whole = call.rest == "*";
+  // The history does not record which segment a deregistered instance was in.
+  if (is_whole && api::IsRestricted(call.caller))
+    return absl::InvalidArgumentError("Network segments restrict this caller: name a service");
+  if (is_whole && request.Query("at"))
+    return absl::InvalidArgumentError("Invalid at: only the timeline of a service has causes");
+  Question question{.service = is_whole ? "" : std::string(call.rest),
                     .kind = std::string(request.Query("kind").value_or(""))};
   KONSUL_ASSIGN_OR_RETURN(question.limit, LimitOf(request));
   if (const auto since = request.Query("since"))

@@ -17,6 +17,7 @@
 #include "core/mesh/config/entry.h"
 #include "core/mesh/config/fields.h"
 #include "core/mesh/config/request.h"
+#include "core/mesh/defaults/name.h"
 #include "core/portal/model/profile.h"
 #include "core/record/json_reader.h"
 #include "core/record/json_view.h"
@@ -47,8 +48,12 @@ class Collector {
         out_{state::ServiceNameKey(question.service)} {}
 
   absl::StatusOr<Timeline> Run() {
-    members_[out_.service] = {};
-    KONSUL_RETURN_IF_ERROR(Visit(out_.service));
+    if (IsWhole()) {
+      prefixes_[""] = "";
+    } else {
+      members_[out_.service] = {};
+      KONSUL_RETURN_IF_ERROR(Visit(out_.service));
+    }
     // Visit appends to the list.
     for (size_t visited = 0; visited < out_.dependencies.size();)
       KONSUL_RETURN_IF_ERROR(Visit(std::string(out_.dependencies[visited++])));
@@ -63,7 +68,8 @@ class Collector {
     ordered.reserve(changes_.size());
     for (const Change& change : changes_) ordered.push_back(&change);
     std::ranges::stable_sort(ordered, {}, &Change::index);
-    KONSUL_RETURN_IF_ERROR(RankCauses(tables_, ordered, members_, question_.at, now_, out_));
+    if (!IsWhole())
+      KONSUL_RETURN_IF_ERROR(RankCauses(tables_, ordered, members_, question_.at, now_, out_));
     if (!question_.kind.empty())
       std::erase_if(ordered, [&](const Change* change) { return change->kind != question_.kind; });
     const size_t omitted = ordered.size() - std::min(ordered.size(), question_.limit);
@@ -78,6 +84,7 @@ class Collector {
   }
 
  private:
+  bool IsWhole() const { return question_.service.empty(); }
   bool Fits(bool fits) {
     out_.truncated |= !fits;
     return fits;
@@ -188,6 +195,13 @@ class Collector {
     tables_.Scan(Table::kHistory, recent.first, [&](absl::string_view, absl::string_view bytes) {
       auto row = record::Decode<catalog::HealthChange>(bytes);
       if (status = row.status(); !row.ok() || IsOld(row->time)) return row.ok();
+      if (IsWhole()) {
+        const std::string service = state::ServiceNameKey(row->service);
+        const bool visible =
+            caller_.Sees(Resource::kNode, row->node) &&
+            (row->service_id.empty() || caller_.Sees(Resource::kService, row->service));
+        return !visible || Add(Describe(*row), service);
+      }
       if (row->service_id.empty()) return of_nodes.push_back(*std::move(row)), true;
       const auto member = members_.find(state::ServiceNameKey(row->service));
       if (member == members_.end() || !caller_.Sees(Resource::kNode, row->node)) return true;
@@ -234,32 +248,50 @@ class Collector {
     entry(mesh::kProxyDefaults, "global", "");
     entry(mesh::kMeshKind, "mesh", "");
     entry(mesh::kServiceIntentions, "*", "");
-    KONSUL_RETURN_IF_ERROR(AddRevisionsIn(tables_, subjects, 0));
+    KONSUL_RETURN_IF_ERROR(AddRevisionsIn(tables_, subjects, std::nullopt));
     if (node_.scope == 0) return absl::OkStatus();
     // The default namespace has the revisions of all config entries, also of an earlier namespace
     // with this name.
-    std::erase_if(subjects, [](const auto& each) { return each.first[0] != kOfEntry; });
     const api::FrozenTables root(node_.long_reads, node_.root.store);
     KONSUL_ASSIGN_OR_RETURN(const auto space, tenant::Find(root, node_.name_space));
     if (space) KONSUL_RETURN_IF_ERROR(AddRevisionsIn(root, subjects, space->create_index));
     return root.status();
   }
 
+  // Whether the entry of a revision is in this namespace, and the caller may read it.
+  absl::StatusOr<bool> ShowsEntry(const Revision& revision) const {
+    KONSUL_ASSIGN_OR_RETURN(
+        const auto entry,
+        record::Decode<mesh::Entry>(revision.after.empty() ? revision.before : revision.after));
+    const mesh::Name name = mesh::Name::FromKey(entry.name);
+    if (!absl::EqualsIgnoreCase(name.space, node_.name_space)) return false;
+    const bool readable =
+        caller_.filter() == nullptr || mesh::MayRead(*caller_.filter(), entry.kind, name.name);
+    caller_.filtered |= !readable;
+    return readable;
+  }
+
+  // Without a service, every subject counts. With `since`, only config entries do.
   absl::Status AddRevisionsIn(const state::ReadTxn& txn,
                               const std::map<std::string, std::string, std::less<>>& subjects,
-                              uint64_t since) {
-    const auto wanted = [&](absl::string_view subject) { return subjects.contains(subject); };
+                              std::optional<uint64_t> since) {
+    const auto wanted = [&](absl::string_view subject) {
+      if (since && !absl::StartsWith(subject, absl::string_view(&kOfEntry, 1))) return false;
+      return IsWhole() ? !subject.empty() : subjects.contains(subject);
+    };
     return ScanRevisions(
         txn, wanted,
         [&](absl::string_view subject, const Revision& revision) -> absl::StatusOr<bool> {
-          if (revision.index < since) return false;
+          if (revision.index < since.value_or(0)) return false;
           if (IsOld(revision.time) || revision.index <= old_index_)
             return revision.index > old_index_;
-          const std::string& service = subjects.find(subject)->second;
+          const std::string service = IsWhole() ? "" : subjects.find(subject)->second;
           const bool of_entry = subject[0] == kOfEntry;
           KONSUL_RETURN_IF_ERROR(
               tables_.Work(8 * (revision.before.size() + revision.after.size())));
           if (of_entry) {
+            KONSUL_ASSIGN_OR_RETURN(const bool shown, IsWhole() ? ShowsEntry(revision) : true);
+            if (!shown) return true;
             KONSUL_ASSIGN_OR_RETURN(Change change, describer_.OfEntry(revision));
             return Add(std::move(change), service);
           }
@@ -271,7 +303,7 @@ class Collector {
               (api::IsRestricted(caller_) && !tables_.Get(Table::kServices, after.Key())))
             return true;
           KONSUL_ASSIGN_OR_RETURN(Change change, Describer::OfService(revision, after));
-          return Add(std::move(change), service);
+          return Add(std::move(change), state::ServiceNameKey(after.name));
         });
   }
 
@@ -367,7 +399,8 @@ class Collector {
         return tables_.Work(32 + row->recipients.size() / 8).ok() &&
                event::IsFor(*row, node.substr(0, node.size() - 1));
       };
-      if (!for_all && std::ranges::none_of(members_[out_.service].nodes, receives)) continue;
+      if (!for_all && !IsWhole() && std::ranges::none_of(members_[out_.service].nodes, receives))
+        continue;
       Add({.index = row->index,
            .time = row->time,
            .kind = "event",
@@ -381,6 +414,7 @@ class Collector {
 
   // Network segments hide a member whose instances they all hide.
   bool IsShown(const std::string& service) const {
+    if (IsWhole()) return caller_.Sees(Resource::kService, service);
     const auto member = members_.find(service);
     return member != members_.end() &&
            !(api::IsRestricted(caller_) && member->second.nodes.empty());

@@ -93,7 +93,7 @@ struct Timeline {
 struct Question {
   static constexpr uint64_t kNow = UINT64_MAX;
 
-  std::string service;
+  std::string service;  // empty: all changes of the namespace, without causes
   Duration since = 24h;
   size_t limit = 100;
   uint64_t at = 0;        // the index whose causes are ranked; 0: that of the last failure

@@ -37,8 +37,7 @@ dig() { command dig "$@" | grep .; }
 """
 DEV = "konsul agent -dev 2>agent.log & try 0 'konsulctl kv put up 1'"
 RUN = f"{ROOT}/cmd/dev-cluster.sh {BIN} >cluster.log & try 0 'grep Ctrl-C cluster.log'"
-# With a healthy web, and without the reader's pauses.
-HURRIED = RUN + "; try 0 'konsulctl timeline web | grep \"1 of 1\"'; sleep() { command sleep 0.3; }"
+HEALTHY = RUN + "; konsulctl wait service web; konsulctl wait service db"
 SERVER = ("server() { konsul agent -server -bootstrap-expect=1 -raft-multiplier=5 -datacenter=dc$1 -node=s$1 "
           "-bind=127.0.0.$1 -client=127.0.0.$1 -data-dir=s$1 -pid-file=s$1.pid -retry-join-wan=127.0.0.1 "
           '"${@:2}" 2>>s$1.log & }\n')
@@ -93,29 +92,32 @@ PAGES = {
         "curl -N": "command curl -sN -m 1 'http://127.0.0.1:8500/v1/stream?prefix=config/' >last; "
                    "grep data: last",
         "kill $(cat run/web": "try 0 'kill $(cat run/web/pid)'",
+        "konsulctl health": "konsulctl health -http-addr=127.0.0.3:8500 >last; [ $? != 1 ]; grep n1 last",
         "explain service": "konsulctl explain service web; [ $? -le 1 ]"}),
-    "guides/incidents": Page(RUN + "; try 0 'konsulctl timeline web | grep \"1 of 1\"'", steps={
-        "undo=": "try 0 'konsulctl timeline web | grep Failing'; @",
+    "guides/incidents": Page(HEALTHY, steps={
+        "konsulctl health": "konsulctl health >last; [ $? != 1 ]; grep 'Servers: 3 of 3' last",
         "eval ": "@; try 0 'konsulctl timeline web | grep Recovered'",
-        "alert list": "try 0 'konsulctl alert list | grep web-capacity'"}),
-    "guides/anomalies": Page(HURRIED, steps={"anomaly detect": "@; grep X last"}),
+        "alert list": "@; grep web-capacity last"}),
+    "guides/anomalies": Page(HEALTHY, steps={"anomaly detect": "@; grep X last",
+                                             "anomaly list": "@; grep healthy last"}),
     "guides/remediation": Page(
-        HURRIED,
+        HEALTHY,
         steps={
-            "remediation show": "try 0 'konsulctl remediation list | tail -1 | grep undo-web.*succeeded'; @",
-            "remediation preview": "try 0 'konsulctl timeline web | grep Failing'; @",
+            "remediation read": "try 0 'konsulctl remediation list | tail -1 | grep undo-web.*succeeded'; @",
             "tail -1": "@; try 0 'konsulctl remediation list | tail -1 | grep succeeded.*hand'",
         },
     ),
-    "guides/capacity": Page(HURRIED),
+    # No Prometheus runs here, so the watch reports an error.
+    "guides/capacity": Page(HEALTHY, steps={
+        "/v1/anomaly/series": "konsulctl wait api /v1/anomaly/watch/requests 'Error.:.[^\"]'"}),
     "guides/portal": Page(DEV + "; echo '# Cart' >README.md",
                           between="konsulctl namespace delete pr-42", steps={
         "name=checkout": 'konsulctl() { command konsulctl "$@" -yes; }; @; unset -f konsulctl',
         "scorecard cart": "refused 'FAIL 2/4 cart' 'konsulctl scorecard cart'",
-        "catalog search": "@; grep cart last", "catalog export": "@; grep payments catalog-info.yaml"}),
+        "catalog profile list": "@; grep cart last", "catalog backstage": "@; grep payments catalog-info.yaml"}),
     # test_llama.py asks a model.
     "guides/assistants": Page(DEV + "; konsulctl kv put checkout/config blue", omitted="-model-url", steps={
-        "who owns": "@; grep 'catalog describe' last", "-run": "@; grep -x blue last"}),
+        "who owns": "@; grep 'catalog profile read' last", "-run": "@; grep -x blue last"}),
     "guides/kv-history": Page(DEV),
     "guides/schemas": Page(DEV),
     "guides/graphql": Page(RUN),
@@ -151,11 +153,11 @@ PAGES = {
                               once={'"NearestN"': "existing query name"}, steps={
         "members -wan": "try 0 'konsulctl members -wan | grep s2.dc2'"}),
     "guides/edge": Page(omitted="^make", steps={
-        "kv get shop/price": "try 0 'at_shop kv get shop/price | grep 42'",
+        "kv get shop/price": "@; grep 42 last",
         "kill ": "kill $(cat s1.pid) $edge; wait",
         "konsulctl kv get sales": "try 0 'konsulctl kv get sales/today | grep 17'"}),
     "guides/devices": Page("echo firmware >sensor.swu", omitted="^swupdate", steps={
-        "device show": "try 0 'konsulctl device show shop.t1 | grep Firmware.*1.0'",
+        "device read": "try 0 'konsulctl device read shop.t1 | grep Firmware.*1.0'",
         "device list": "try 0 'konsulctl device list | grep t2'",
         "rollout list": "try 0 'cmp sensor.swu shop/firmware/*'; @; grep running last"}),
     "guides/chaos": Page(files={"pause.yaml": "apiVersion: konsul.io",

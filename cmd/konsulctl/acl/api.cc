@@ -40,6 +40,13 @@ absl::StatusOr<std::vector<boost::json::object>> ParseObjects(absl::string_view 
   return objects;
 }
 
+absl::StatusOr<bool> DeleteAclObject(Api& api, const std::string& path) {
+  KONSUL_ASSIGN_OR_RETURN(const http::Response before, api.Send({.path = path}));
+  KONSUL_RETURN_IF_ERROR(CallAcl(api, {.method = "DELETE", .path = path}).status());
+  // A missing token is reported with 403. A real denial has failed the deletion too.
+  return before.status != 404 && before.status != 403;
+}
+
 absl::StatusOr<std::string> ResolveAclId(Api& api, const AclKind& kind, const std::string& prefix) {
   // An unset shell variable must not select the only object there is.
   if (prefix.empty()) {

@@ -39,6 +39,9 @@ absl::StatusOr<boost::json::object> CallAclObject(Api& api, Api::Question reques
 // The objects of a JSON array.
 absl::StatusOr<std::vector<boost::json::object>> ParseObjects(absl::string_view text);
 
+// Deletes the object at `path`. False if there was none, which the API does not report.
+absl::StatusOr<bool> DeleteAclObject(Api& api, const std::string& path);
+
 // The full ID for a unique prefix, "anonymous" (a token) or "global-management" (a policy). A full
 // ID is returned without a request. Errors omit `prefix`, which could be a misplaced secret.
 absl::StatusOr<std::string> ResolveAclId(Api& api, const AclKind& kind, const std::string& prefix);

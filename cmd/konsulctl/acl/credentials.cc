@@ -34,7 +34,7 @@ using flags::Kind;
 
 // `path` may be "-". An empty file is an error.
 absl::StatusOr<std::string> ReadSecret(const std::string& path) {
-  KONSUL_ASSIGN_OR_RETURN(std::string secret, path == "-" ? ReadValue(path) : ReadFile(path));
+  KONSUL_ASSIGN_OR_RETURN(std::string secret, ReadFile(path));
   secret = TrimSecret(secret);
   if (secret.empty()) return absl::NotFoundError(absl::StrCat("Error! No token found in ", path));
   return secret;
@@ -46,8 +46,7 @@ absl::StatusOr<std::string> ReadPassword(const std::string& path) {
     const char* typed = getpass("Password: ");
     return std::string(typed == nullptr ? "" : typed);
   }
-  KONSUL_ASSIGN_OR_RETURN(const std::string text,
-                          path.empty() || path == "-" ? ReadValue("-") : ReadFile(path));
+  KONSUL_ASSIGN_OR_RETURN(const std::string text, ReadFile(path.empty() ? "-" : path));
   // Spaces may be part of it.
   return std::string(absl::StripSuffix(absl::StripSuffix(text, "\n"), "\r"));
 }
@@ -62,6 +61,16 @@ absl::StatusOr<Outcome> RunBootstrap(Api& api, const flags::Parsed& parsed) {
   }
   KONSUL_ASSIGN_OR_RETURN(const json::object token, CallAclObject(api, std::move(request)));
   return Outcome::Ok(WantsJson(parsed) ? PrettyJson(token) : FormatAcl(kToken, token, false));
+}
+
+// False if the servers cannot be reached, as while a cluster is set up.
+bool IsUnknownToken(const Api& api, const std::string& secret) {
+  Api::Options options = api.options();
+  options.token = secret;
+  options.name_space.clear();
+  Api holder(api.env(), api.server(), std::move(options));
+  const auto self = holder.Send({.path = "/v1/acl/token/self", .timeout = 2s});
+  return self.ok() && self->status == 403;
 }
 
 absl::StatusOr<Outcome> RunSetAgentToken(Api& api, const flags::Parsed& parsed) {
@@ -80,7 +89,11 @@ absl::StatusOr<Outcome> RunSetAgentToken(Api& api, const flags::Parsed& parsed) 
                                        .path = absl::StrCat("/v1/agent/token/", prefix, type),
                                        .body = json::serialize(json::object{{"Token", token}})})
                              .status());
-  return Outcome::Ok(absl::StrCat("ACL token \"", type, "\" set successfully\n"));
+  Outcome outcome = Outcome::Ok(absl::StrCat("ACL token \"", type, "\" set successfully\n"));
+  // The recovery token exists only on the agent.
+  if (!token.empty() && *prefix == 0 && IsUnknownToken(api, token))
+    outcome.AddNote("Warning: the cluster has no token with this secret, so its requests fail.");
+  return outcome;
 }
 
 absl::StatusOr<Outcome> RunLogin(Api& api, const flags::Parsed& parsed) {

@@ -12,6 +12,7 @@
 #include "cmd/konsulctl/commands.h"
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/json.h"
+#include "cmd/konsulctl/object_commands.h"
 #include "cmd/konsulctl/pretty_json.h"
 #include "core/base/status.h"
 
@@ -87,7 +88,10 @@ absl::StatusOr<Outcome> Update(const AclKind& kind, Api& api, const flags::Parse
 
 absl::StatusOr<Outcome> Delete(const AclKind& kind, Api& api, const flags::Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const std::string id, TargetOf(kind, api, parsed));
-  KONSUL_RETURN_IF_ERROR(CallAcl(api, {.method = "DELETE", .path = kind.Path(id)}).status());
+  KONSUL_ASSIGN_OR_RETURN(const bool existed, DeleteAclObject(api, kind.Path(id)));
+  // The ID is not repeated, because it could be a misplaced secret.
+  if (!existed)
+    return NothingToDelete(parsed, absl::StrCat("No ", kind.noun, " has this ", kind.id_key, "."));
   std::string line = absl::StrCat(kind.noun, " \"", id, "\" deleted successfully\n");
   line[0] = absl::ascii_toupper(line[0]);
   return Outcome::Ok(line);
@@ -128,19 +132,19 @@ Command Describe(const AclKind& kind, const std::string& verb, const std::string
 template <const AclKind& kKind>
 void AddCommands(const std::string& one, const std::string& many, std::vector<Command>& all,
                  const Flags& read_flags = {}, const Flags& list_flags = {}) {
-  all.insert(
-      all.end(),
-      {Describe(kKind, "create", "Create " + one + ".", {AclFieldFlags(kKind, AclWrite::kCreate)},
-                Run<Create, kKind>),
-       Describe(kKind, "read", "Show " + one + ".", {TargetFlags(kKind), WithReadFlags(read_flags)},
-                Run<Read, kKind>),
-       Describe(kKind, "update",
-                "Update " + one + ".\n\nFields that no flag sets keep their values.",
-                {TargetFlags(kKind, false), AclFieldFlags(kKind, AclWrite::kUpdate)},
-                Run<Update, kKind>),
-       Describe(kKind, "delete", "Delete " + one + ".", {TargetFlags(kKind)}, Run<Delete, kKind>),
-       Describe(kKind, "list", "List " + many + ".", {WithReadFlags(list_flags)},
-                Run<List, kKind>)});
+  all.insert(all.end(),
+             {Describe(kKind, "create", "Create " + one + ".",
+                       {AclFieldFlags(kKind, AclWrite::kCreate)}, Run<Create, kKind>),
+              Describe(kKind, "read", "Show " + one + ".",
+                       {TargetFlags(kKind), WithReadFlags(read_flags)}, Run<Read, kKind>),
+              Describe(kKind, "update",
+                       "Update " + one + ".\n\nFields that no flag sets keep their values.",
+                       {TargetFlags(kKind, false), AclFieldFlags(kKind, AclWrite::kUpdate)},
+                       Run<Update, kKind>),
+              Describe(kKind, "delete", "Delete " + one + ".",
+                       {TargetFlags(kKind), {IfExistsFlag()}}, Run<Delete, kKind>),
+              Describe(kKind, "list", "List " + many + ".", {WithReadFlags(list_flags)},
+                       Run<List, kKind>)});
 }
 
 }  // namespace

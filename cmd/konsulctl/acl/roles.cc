@@ -10,7 +10,9 @@
 #include "cmd/konsulctl/acl/api.h"
 #include "cmd/konsulctl/commands.h"
 #include "cmd/konsulctl/common_flags.h"
+#include "cmd/konsulctl/durations.h"
 #include "cmd/konsulctl/json.h"
+#include "cmd/konsulctl/object_commands.h"
 #include "cmd/konsulctl/pretty_json.h"
 #include "cmd/konsulctl/table.h"
 #include "core/base/escape.h"
@@ -38,6 +40,7 @@ std::string TimeOf(const json::object& object, const char* key) {
 
 struct View {
   const char* header;  // separated by commas
+  const char* plural;
   Cells (*cells)(const json::object&);
 
   std::string Format(const std::vector<json::object>& objects) const {
@@ -46,12 +49,13 @@ struct View {
       // Identity providers choose the names.
       for (std::string& cell : rows.emplace_back(cells(each))) cell = EscapeControls(cell);
     }
-    return Table(rows);
+    return ListTable(rows, plural);
   }
 };
 
 constexpr View kAssignments = {
-    "ID,Role,Subject,Auth Method,Expires,Created By,Description", [](const json::object& each) {
+    "ID,Role,Subject,Auth Method,Expires,Created By,Description", "role assignments",
+    [](const json::object& each) {
       const std::string subject = each.contains("User")    ? "user " + Text(each, "User")
                                   : each.contains("Group") ? "group " + Text(each, "Group")
                                                            : "token " + Text(each, "AccessorID");
@@ -60,25 +64,27 @@ constexpr View kAssignments = {
           Text(each, "AuthMethod"), TimeOf(each, "ExpirationTime"),        Text(each, "CreatedBy"),
           Text(each, "Description")};
     }};
-constexpr View kUsers = {"ID,Auth Method,Name,Last Login,Groups", [](const json::object& each) {
+constexpr View kUsers = {"ID,Auth Method,Name,Last Login,Groups", "users",
+                         [](const json::object& each) {
                            return Cells{Text(each, "ID"), Text(each, "AuthMethod"),
                                         Text(each, "Name"), TimeOf(each, "LastLogin"),
                                         absl::StrJoin(JsonView(each, "Groups").Texts(), ", ")};
                          }};
-constexpr View kGroups = {"Auth Method,Name,Users", [](const json::object& each) {
+constexpr View kGroups = {"Auth Method,Name,Users", "groups", [](const json::object& each) {
                             return Cells{Text(each, "AuthMethod"), Text(each, "Name"),
                                          absl::StrCat(Number(each, "Users"))};
                           }};
 constexpr View kSyncs = {"Auth Method,Interval,Last Success,Users,Changed,Removed,Failed,Error",
-                         [](const json::object& each) {
-                           Cells cells = {Text(each, "AuthMethod"), Text(each, "Interval"),
+                         "auth methods with user sync", [](const json::object& each) {
+                           Cells cells = {Text(each, "AuthMethod"),
+                                          ShowDuration(Text(each, "Interval")),
                                           TimeOf(each, "LastSuccess")};
                            for (const char* key : {"Users", "Changed", "Removed", "Failed"})
                              cells.push_back(absl::StrCat(Number(each, key)));
                            cells.push_back(Text(each, "Error"));
                            return cells;
                          }};
-constexpr View kRoles = {"Role,Namespace,Expires,Path", [](const json::object& each) {
+constexpr View kRoles = {"Role,Namespace,Expires,Path", "roles", [](const json::object& each) {
                            const std::string name_space = Text(each, "Namespace");
                            return Cells{Text(each, "Name"),
                                         name_space.empty() ? "default" : name_space,
@@ -137,7 +143,8 @@ absl::StatusOr<Outcome> Read(Api& api, const flags::Parsed& parsed, const AclKin
 
 absl::StatusOr<Outcome> Delete(Api& api, const flags::Parsed& parsed, const AclKind& kind) {
   KONSUL_ASSIGN_OR_RETURN(const std::string path, PathOf(api, parsed, kind));
-  KONSUL_RETURN_IF_ERROR(CallAcl(api, {.method = "DELETE", .path = path}).status());
+  KONSUL_ASSIGN_OR_RETURN(const bool existed, DeleteAclObject(api, path));
+  if (!existed) return NothingToDelete(parsed, absl::StrCat("No ", kind.noun, " has this ID."));
   return Outcome::Ok(
       absl::StrCat("Deleted ", kind.noun, " ", path.substr(path.rfind('/') + 1), "\n"));
 }
@@ -219,10 +226,10 @@ std::vector<Command> AclRoleCommands() {
   const auto add = [&](const char* words, const char* help, Flags own, ServerCommand* run) {
     all.push_back({absl::StrCat("acl ", words), "", help, std::move(own), 0, 0, run});
   };
-  add("assignment create",
+  add("assignment write",
       "Assign a role to a user, a group or a token.\n\n"
       "It is permanent unless -expires-ttl or -expires-at is given.\n\n"
-      "  konsulctl acl assignment create -role-name=oncall -method=sso -user=ada -expires-ttl=8h",
+      "  konsulctl acl assignment write -role-name=oncall -method=sso -user=ada -expires-ttl=8h",
       {{"role-name", Kind::kString, "NAME", "Role by name."},
        {"role-id", Kind::kString, "ID", "Role by ID or unique prefix."},
        method,
@@ -236,7 +243,7 @@ std::vector<Command> AclRoleCommands() {
   add("assignment read", "Show a role assignment.", WithReadFlags({id}),
       [](Api& api, Parsed parsed) { return Read(api, parsed, kAssignment, kAssignments); });
   add("assignment extend", "Postpone the expiration of a role assignment.", {id, ttl, at}, Extend);
-  add("assignment delete", "Delete a role assignment.", {id},
+  add("assignment delete", "Delete a role assignment.", {id, IfExistsFlag()},
       [](Api& api, Parsed parsed) { return Delete(api, parsed, kAssignment); });
   add("assignment list", "List role assignments.",
       WithReadFlags(
@@ -251,7 +258,7 @@ std::vector<Command> AclRoleCommands() {
       });
   add("user read", "Show a user who has logged in.", WithReadFlags({id}),
       [](Api& api, Parsed parsed) { return Read(api, parsed, kUser, kUsers); });
-  add("user delete", "Delete a user and revoke their tokens.", {id},
+  add("user delete", "Delete a user and revoke their tokens.", {id, IfExistsFlag()},
       [](Api& api, Parsed parsed) { return Delete(api, parsed, kUser); });
   add("user list", "List the users who have logged in.", WithReadFlags({method, user, group}),
       [](Api& api, Parsed parsed) { return List(api, parsed, kUser.ListPath(), kUsers); });

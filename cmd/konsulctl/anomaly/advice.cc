@@ -217,8 +217,8 @@ absl::StatusOr<Outcome> AdviseOnUsage(Api& api, const flags::Parsed& parsed) {
 }  // namespace
 
 Command UsageAdvice() {
-  const std::vector<flags::Flag> own = {
-      {"for", flags::Kind::kString, "TIME", "Time without use of an idle service. Default: 168h."}};
+  const std::vector<flags::Flag> own = {{"for", flags::Kind::kString, "DURATION",
+                                         "Time without use of an idle service. Default: 168h."}};
   return {
       "usage advice", "", "Find savings and nearly full quotas, and forecast the cost.", own, 0, 0,
       AdviseOnUsage};

@@ -1,7 +1,6 @@
 #include "cmd/konsulctl/anomaly/csv.h"
 
 #include <algorithm>
-#include <boost/locale/encoding_utf.hpp>
 #include <cmath>
 
 #include "absl/strings/ascii.h"
@@ -12,6 +11,7 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/strip.h"
 #include "absl/time/time.h"
+#include "cmd/konsulctl/input.h"
 #include "core/base/status.h"
 #include "re2/re2.h"
 
@@ -23,12 +23,7 @@ constexpr size_t kCsvRowsMax = 1 << 20;
 
 // UTF-8 with line feeds, and ASCII for the typographic characters in numbers.
 std::string PlainCsv(std::string bytes) {
-  if (const size_t big = bytes.starts_with("\xFE\xFF"); big || bytes.starts_with("\xFF\xFE")) {
-    std::u16string units;
-    for (size_t i = 0; i + 1 < bytes.size(); i += 2)
-      units += static_cast<char16_t>((bytes[i + big] & 255) | (bytes[i + 1 - big] & 255) << 8);
-    bytes = boost::locale::conv::utf_to_utf<char>(units);
-  }
+  bytes = DecodeText(std::move(bytes));
   bytes = absl::StrReplaceAll(bytes,
                               {{"\uFEFF", ""}, {"\r\n", "\n"}, {"\u00A0", " "}, {"\u202F", " "}});
   return absl::StrReplaceAll(bytes,

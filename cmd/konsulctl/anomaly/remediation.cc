@@ -43,27 +43,33 @@ MemberFlag StepsFlag() {
           StepOfFlag};
 }
 
-NamedObject RemediationPolicies() {
+ObjectKind RemediationPolicies() {
   return {
-      "remediation",
-      "policy",
-      "policies",
-      "It only reports what it would do, unless it has -dry-run=false.",
-      {"Name", "Service", "Rule", "DryRun", "Cooldown", "Blocked"},
-      {{"Service", {"service", Kind::kString, "NAME", "A service, or a prefix with *. Required."}},
-       {"Rule", {"rule", Kind::kString, "NAME", "The alert rule. Default: service-down."}},
-       {"Metric", {"metric", Kind::kString, "NAME", "Act only on anomalies of this metric."}},
-       StepsFlag(),
-       {"DryRun", {"dry-run", Kind::kBool, "", "Only report the steps. Default: true."}},
-       {"Token", {"accessor-id", Kind::kString, "ID", "The ACL token that the policy acts with."}},
-       {"Within",
-        {"within", Kind::kString, "DURATION",
-         "Roll back changes this long before the failure. Default: 5m."}},
-       {"Cooldown", {"cooldown", Kind::kString, "DURATION", "Time between runs. Default: 10m."}},
-       {"MaxInstances", {"max-instances", Kind::kString, "N", "Instances per run. Default: 1."}},
-       {"MaxFailures",
-        {"max-failures", Kind::kString, "N",
-         "Failed runs in a row that open the circuit breaker. Default: 3."}}}};
+      .words = "remediation policy",
+      .noun = "remediation policy",
+      .plural = "remediation policies",
+      .short_noun = "policy",
+      .list_path = "/v1/remediation/policies",
+      .path = "/v1/remediation/policy",
+      .columns = {"Name", "Service", "Rule", "DryRun", "Cooldown", "Blocked"},
+      .write_help = "It only reports what it would do, unless it has -dry-run=false.",
+      .members = {
+          {"Service",
+           {"service", Kind::kString, "NAME", "A service, or a prefix with *. Required."}},
+          {"Rule", {"rule", Kind::kString, "NAME", "The alert rule. Default: service-down."}},
+          {"Metric", {"metric", Kind::kString, "NAME", "Act only on anomalies of this metric."}},
+          StepsFlag(),
+          {"DryRun", {"dry-run", Kind::kBool, "", "Only report the steps. Default: true."}},
+          {"Token",
+           {"accessor-id", Kind::kString, "ID", "The ACL token that the policy acts with."}},
+          {"Within",
+           {"within", Kind::kString, "DURATION",
+            "Roll back changes this long before the failure. Default: 5m."}},
+          {"Cooldown", {"cooldown", Kind::kString, "DURATION", "Time between runs. Default: 10m."}},
+          {"MaxInstances", {"max-instances", Kind::kString, "N", "Instances per run. Default: 1."}},
+          {"MaxFailures",
+           {"max-failures", Kind::kString, "N",
+            "Failed runs in a row that open the circuit breaker. Default: 3."}}}};
 }
 
 std::vector<MemberFlag> ManualRunFlags() {
@@ -76,7 +82,7 @@ std::vector<MemberFlag> ManualRunFlags() {
           {"Instances",
            {"instance", Kind::kList, "NODE/ID", "Act on this instance. May be repeated."},
            target},
-          {"Trigger", {"preview", Kind::kString, "TOKEN", "The preview's token. Required."}}};
+          {"Trigger", {"preview", Kind::kString, "TOKEN", "The token that -dry-run printed."}}};
 }
 
 std::string RemediationText(const boost::json::object& run) {
@@ -104,7 +110,7 @@ std::string RemediationText(const boost::json::object& run) {
 std::string StartCommandLine(const Parsed& parsed, const std::string& trigger) {
   Words words = {"remediation", "start"};
   for (const auto& [name, values] : parsed.values) {
-    if (name == "token") continue;
+    if (name == "token" || name == "dry-run" || name == "preview") continue;
     for (const std::string& value : values) words.push_back(absl::StrCat("-", name, "=", value));
   }
   words.push_back("-preview=" + trigger);
@@ -113,18 +119,18 @@ std::string StartCommandLine(const Parsed& parsed, const std::string& trigger) {
   return CommandLine(words);
 }
 
-template <bool kStarts>
 absl::StatusOr<Outcome> RunByHand(Api& api, const Parsed& parsed) {
-  if (kStarts && !parsed.Has("preview"))
-    return absl::InvalidArgumentError("needs -preview; run konsulctl remediation preview first");
+  const bool starts = !parsed.GetBool("dry-run");
+  if (starts && !parsed.Has("preview"))
+    return absl::InvalidArgumentError("needs -preview; run it with -dry-run first");
   KONSUL_ASSIGN_OR_RETURN(boost::json::object request, BodyOfFlags(parsed, ManualRunFlags()));
   request["Service"] = parsed.positional[0];
-  const char* path = kStarts ? "/v1/remediation/start" : "/v1/remediation/preview";
+  const char* path = starts ? "/v1/remediation/start" : "/v1/remediation/preview";
   KONSUL_ASSIGN_OR_RETURN(const std::string body,
                           RequestBody(api, "PUT", path, {}, boost::json::serialize(request)));
   if (WantsJson(parsed)) return Outcome::Ok(body + "\n");
   KONSUL_ASSIGN_OR_RETURN(const boost::json::object run, ParseObject(body));
-  if (kStarts) return Outcome::Ok(absl::StrCat("Started run ", Number(run, "ID"), "\n"));
+  if (starts) return Outcome::Ok(absl::StrCat("Started run ", Number(run, "ID"), "\n"));
   return Outcome::Ok(absl::StrCat(RemediationText(run),
                                   "\nNothing was changed. To start it, run this within ten minutes",
                                   parsed.Has("token") ? ", with the same -token" : "", ":\n  ",
@@ -157,17 +163,18 @@ absl::StatusOr<Outcome> Steer(Api& api, const Parsed& parsed, const char* path, 
 }  // namespace
 
 std::vector<Command> RemediationCommands() {
-  std::vector<flags::Flag> none, start;
-  for (const MemberFlag& each : ManualRunFlags()) start.push_back(each.flag);
-  const std::vector<flags::Flag> preview(start.begin(), start.end() - 1),
-      reason = {{"reason", Kind::kString, "TEXT", "Shown by remediation status."}};
+  std::vector<flags::Flag> none, start = FlagsOf(ManualRunFlags());
+  start.push_back(
+      {"dry-run", Kind::kBool, "", "Only print the plan, and the command that starts it."});
+  const std::vector<flags::Flag> reason = {
+      {"reason", Kind::kString, "TEXT", "Shown by remediation status."}};
   const auto actions = [](Api& api, const Parsed& parsed) {
     return ShowListing(api, parsed, "/v1/remediation/actions", {}, {"Action", "For", "Description"},
-                       "None.");
+                       "actions");
   };
   const auto list = [](Api& api, const Parsed& parsed) {
     return ShowListing(api, parsed, "/v1/remediation/runs", {{"service", parsed.Get("service")}},
-                       {"ID", "Policy", "Service", "Status", "Reason"}, "No runs.");
+                       {"ID", "Policy", "Service", "Status", "Reason"}, "runs");
   };
   std::vector<Command> all = {
       {"remediation actions", "", "List the actions that a step can take.", none, 0, 0, +actions},
@@ -180,16 +187,15 @@ std::vector<Command> RemediationCommands() {
       {"remediation list", "", "List remediation runs.",
        WithReadFlags({{"service", Kind::kString, "NAME", "List only this service's."}}), 0, 0,
        +list},
-      {"remediation show", "ID", "Show a run's plan and events.", none, 1, 1,
+      {"remediation read", "ID", "Show a run's plan and events.", none, 1, 1,
        ShowRemediation<true>},
       {"remediation approve", "ID", "Approve a waiting run.", none, 1, 1,
        +[](Api& api, const Parsed& args) { return Steer(api, args, "approve/", "Approved run "); }},
       {"remediation cancel", "ID", "Stop an active run.", none, 1, 1,
        +[](Api& api, const Parsed& args) { return Steer(api, args, "cancel/", "Cancelled run "); }},
-      {"remediation preview", "SERVICE", "Plan a manual run, and print the command that starts it.",
-       preview, 1, 1, RunByHand<false>},
-      {"remediation start", "SERVICE", "Start a previewed run.", start, 1, 1, RunByHand<true>}};
-  AddObjectCommands<RemediationPolicies>(all, "set");
+      {"remediation start", "SERVICE", "Run steps by hand, after a preview with -dry-run.", start,
+       1, 1, RunByHand}};
+  AddObjectCommands<RemediationPolicies>(all);
   all.push_back(
       {"remediation policy reset", "NAME",
        "Close a policy's circuit breaker, and end its cooldown.", none, 1, 1,

@@ -111,7 +111,7 @@ absl::StatusOr<Outcome> ShowSeries(Api& api, const Parsed& parsed) {
     if (parsed.Has("metric")) return absl::InvalidArgumentError("-metric needs a SERVICE");
     return ShowListing(api, parsed, "/v1/anomaly/series", {},
                        {"Service", "Metric", "Learning", "Time", "Value"},
-                       "No series; see konsulctl anomaly watch list.");
+                       "series; see konsulctl anomaly watch list");
   }
   KONSUL_ASSIGN_OR_RETURN(const std::string body,
                           ReadOfService(api, parsed, "/v1/anomaly/history/"));
@@ -155,28 +155,34 @@ absl::StatusOr<Outcome> ListAnomalies(Api& api, const Parsed& parsed) {
   return ShowListing(api, parsed, "/v1/anomalies",
                      {{"service", parsed.Get("service")}, {"all", parsed.Get("all", "false")}},
                      {"StartsAt", "EndsAt", "Severity", "Service", "Metric", "Explanation"},
-                     "No anomalies.");
+                     "anomalies");
 }
 
 flags::Flag PerInstanceFlag() {
   return {"per-instance", Kind::kString, "N", "The load that one instance can take."};
 }
 
-NamedObject AnomalyWatches() {
+ObjectKind AnomalyWatches() {
   return {
-      "anomaly",
-      "watch",
-      "watches",
-      "Series that no watch matches any more are deleted with their history.",
-      {"Name", "Service", "Interval", "PerInstance", "Source", "Query", "Error"},
-      {{"Service",
-        {"service", Kind::kString, "NAME", "A service, or a prefix with *. Default: all."}},
-       {"Interval", {"interval", Kind::kString, "DURATION", "Time between samples. Default: 1m."}},
-       {"Query", {"query", Kind::kString, "PROMQL", "Sample this instead of Konsul's metrics."}},
-       {"Source", {"source", Kind::kString, "NAME", "The query's prometheus destination."}},
-       {"PerInstance", PerInstanceFlag()},
-       {"MinReplicas", {"min-replicas", Kind::kString, "N", "Lowest recommendation. Default: 1."}},
-       {"MaxReplicas", {"max-replicas", Kind::kString, "N", "Highest recommendation."}}}};
+      .words = "anomaly watch",
+      .noun = "anomaly watch",
+      .plural = "anomaly watches",
+      .short_noun = "watch",
+      .list_path = "/v1/anomaly/watches",
+      .path = "/v1/anomaly/watch",
+      .columns = {"Name", "Service", "Interval", "PerInstance", "Source", "Query", "Error"},
+      .write_help = "Series that no watch matches any more are deleted with their history.",
+      .members = {
+          {"Service",
+           {"service", Kind::kString, "NAME", "A service, or a prefix with *. Default: all."}},
+          {"Interval",
+           {"interval", Kind::kString, "DURATION", "Time between samples. Default: 1m."}},
+          {"Query", {"query", Kind::kString, "PROMQL", "Sample this instead of Konsul's metrics."}},
+          {"Source", {"source", Kind::kString, "NAME", "The query's prometheus destination."}},
+          {"PerInstance", PerInstanceFlag()},
+          {"MinReplicas",
+           {"min-replicas", Kind::kString, "N", "Lowest recommendation. Default: 1."}},
+          {"MaxReplicas", {"max-replicas", Kind::kString, "N", "Highest recommendation."}}}};
 }
 
 }  // namespace
@@ -204,8 +210,8 @@ std::vector<Command> AnomalyCommands() {
        0, 0, ListAnomalies},
       {"anomaly series", "[SERVICE]", "List the watched series, or draw one of a service.",
        WithReadFlags({metric}), 0, 1, ShowSeries}};
-  AddObjectCommands<AnomalyWatches>(all, "set");
-  const flags::Flag horizon = {"horizon", Kind::kString, "DURATION", "1h (the default) to 168h."};
+  AddObjectCommands<AnomalyWatches>(all);
+  const flags::Flag horizon = {"horizon", Kind::kString, "DURATION", "1h (the default) to 7d."};
   all.push_back({"capacity", "SERVICE", "Forecast a service's load, and recommend a replica count.",
                  WithReadFlags({metric, horizon, PerInstanceFlag()}), 1, 1, ShowCapacity});
   return all;

@@ -367,7 +367,12 @@ class Session {
 absl::StatusOr<Outcome> RunApply(Api& api, client::Host& host, const flags::Parsed& parsed) {
   Session session(api, host, parsed);
   KONSUL_RETURN_IF_ERROR(session.ReadFlags());
-  return parsed.GetBool("follow") ? session.Follow() : session.Once(true);
+  if (!parsed.GetBool("dry-run"))
+    return parsed.GetBool("follow") ? session.Follow() : session.Once(true);
+  if (parsed.GetBool("follow")) return absl::InvalidArgumentError("use either -dry-run or -follow");
+  KONSUL_ASSIGN_OR_RETURN(Outcome outcome, session.Once(false));
+  if (outcome.code == kExitChanges) outcome = {.error = "Nothing was changed.", .code = kExitOk};
+  return outcome;
 }
 
 absl::StatusOr<Outcome> RunDiff(Api& api, client::Host& host, const flags::Parsed& parsed) {
@@ -384,7 +389,8 @@ std::vector<flags::Flag> WithSourceFlags(const std::vector<flags::Flag>& own) {
        "Name under which objects are owned. Default: the last part of the path or URL."},
       {"mirror-namespaces", Kind::kBool, "",
        "Put consul-k8s resources in the Konsul namespace that metadata.namespace names."},
-      {"adopt", Kind::kBool, "", "Take over existing objects that have no owner."},
+      {"adopt", Kind::kBool, "",
+       "Take over existing objects that have no owner, or that `konsulctl new` created."},
       {"git", Kind::kString, "URL", "Read the files from this Git repository."},
       {"ref", Kind::kString, "NAME", "Git branch or tag. Default: the repository's HEAD."},
       {"git-timeout", Kind::kString, "DURATION", "Time limit for one fetch. Default: 60s."},
@@ -410,7 +416,8 @@ Command ApplyCommand() {
           "Prints the plan and carries it out. Deletes the objects of the same owner that the\n"
           "files no longer have. If any file is invalid, nothing is changed.",
           apply::WithSourceFlags(
-              {{"skip-rollout", Kind::kBool, "",
+              {{"dry-run", Kind::kBool, "", "Only print the plan."},
+               {"skip-rollout", Kind::kBool, "",
                 "Apply all stages of a Rollout at once, without watching services."},
                {"follow", Kind::kBool, "", "Keep applying new commits until interrupted."},
                {"interval", Kind::kString, "DURATION", "Time between fetches. Default: 30s."},

@@ -39,8 +39,8 @@ absl::Status ErrorOf(const Scope& scope, const http::Response& reply) {
   }
   if (reply.status == 403) code = absl::StatusCode::kPermissionDenied;
   if (reply.status == 501) code = absl::StatusCode::kUnimplemented;  // a disabled feature
-  return {code, absl::StrCat(absl::StripAsciiWhitespace(reply.body), " (status ", reply.status,
-                             " in ", Describe(scope), ")")};
+  return {code, absl::StrCat("Unexpected response code: ", reply.status, " (",
+                             absl::StripAsciiWhitespace(reply.body), ") in ", Describe(scope))};
 }
 
 absl::StatusOr<json::value> Parse(const std::string& text) {
@@ -284,7 +284,7 @@ absl::StatusOr<Live> Cluster::ReadKey(const Scope& scope, const std::string& key
 
 absl::StatusOr<Lines> Cluster::Namespaces(const std::string& datacenter) {
   const Scope scope = {datacenter, kDefault};
-  // This needs operator:read, without which the list is filtered with no notice.
+  // This needs operator:read, without which servers of 1.0 filter the list with no notice.
   KONSUL_RETURN_IF_ERROR(Call(scope, {.path = "/v1/namespace/default/usage"}).status());
   KONSUL_ASSIGN_OR_RETURN(const auto list, List(scope, "/v1/namespaces"));
   Lines names;

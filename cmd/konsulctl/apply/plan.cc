@@ -3,6 +3,7 @@
 #include "absl/algorithm/container.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
 #include "cmd/konsulctl/json.h"
 #include "core/base/status.h"
 #include "core/jsonschema/schema.h"
@@ -41,7 +42,9 @@ class Planner {
     scopes.insert(plan_.wanted.begin(), plan_.wanted.end());
     for (const Scope& scope : scopes) KONSUL_RETURN_IF_ERROR(PlanScope(scope));
     // Two directories of the same name, or two environments, must not change each other's objects.
-    const auto is_owned = [](const Change& change) { return change.live.record_index != 0; };
+    const auto is_owned = [&](const Change& change) {
+      return Text(ObjectIn(change.live.record), "Owner") == OwnerText(owner_);
+    };
     if (!owner_.named && Text(inventory, "Source") != owner_.source &&
         absl::c_any_of(plan_.changes, is_owned)) {
       Lines& lines = owner_.previews ? plan_.warnings : problems_;
@@ -160,6 +163,16 @@ class Planner {
     return false;
   }
 
+  // A template has no files that could release its objects, so files may take them over. Only a
+  // template's owner is its own source.
+  absl::StatusOr<bool> IsAdoptable(const Scope& scope, const std::string& owner) {
+    const Owner other = {.name = std::string(absl::StripPrefix(owner, "konsulctl/"))};
+    if (OwnerText(other) != owner || owner_.source == owner_.name) return false;
+    KONSUL_ASSIGN_OR_RETURN(const Live inventory, cluster_.ReadKey(scope, InventoryKey(other)));
+    return inventory.value &&
+           Text(ObjectIn(Text(*inventory.value, "Value")), "Source") == other.name;
+  }
+
   absl::Status Decide(Change& change) {
     const Id& id = change.id;
     const Live& live = change.live;
@@ -183,8 +196,14 @@ class Planner {
     }
     std::string conflict = live.obstacle;
     if (live.record_index != 0 && !owned) {
-      conflict = absl::StrCat("it is owned by ", JsonString(Text(record, "Owner")),
-                              "; have that owner release it, or delete the key ", RecordKey(id));
+      const std::string other = Text(record, "Owner");
+      KONSUL_ASSIGN_OR_RETURN(const bool adoptable, IsAdoptable(id.scope, other));
+      if (!adoptable) {
+        conflict = absl::StrCat("it is owned by ", JsonString(other),
+                                "; have that owner release it, or delete the key ", RecordKey(id));
+      } else if (!owner_.adopts) {
+        conflict = "`konsulctl new` created it; pass -adopt to take it over";
+      }
     } else if (conflict.empty() && !owned && live.value && !owner_.adopts) {
       KONSUL_ASSIGN_OR_RETURN(const bool moved, OwnedInFormerPrimary(id));
       if (!moved) conflict = "it exists and has no owner; pass -adopt to take it over";

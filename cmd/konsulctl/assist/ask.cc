@@ -63,13 +63,17 @@ absl::StatusOr<Outcome> RunAsk(Api& api, const flags::Parsed& parsed) {
   const std::string question = absl::StrJoin(parsed.positional, " ");
   KONSUL_RETURN_IF_ERROR(CheckQuestion(question));
   const std::vector<Suggestion> found = Suggest(ReadQuestion(&api, question));
-  Outcome outcome;
+  Outcome outcome = {.explained = true};
   if (found.empty())
     outcome.error = "No command matches the question. `konsulctl help all` lists them.";
   if (!found.empty() && parsed.GetBool("run")) return RunSuggestion(api, found[0], parsed);
   for (const Suggestion& each : absl::MakeSpan(found).subspan(0, 3)) {
-    absl::StrAppend(&outcome.out, CommandLine(each.words), "\n    ", each.help,
-                    each.page.empty() ? "" : " See ", each.page, "\n");
+    absl::StrAppend(&outcome.out, CommandLine(each.words), "\n    ", each.help, "\n");
+  }
+  if (!found.empty()) {
+    const auto command = absl::MakeSpan(found[0].words).subspan(0, found[0].command_words);
+    absl::StrAppend(&outcome.out, "\nFor details, run `konsulctl help ",
+                    absl::StrJoin(command, " "), "`.\n");
   }
   if (WantsJson(parsed)) outcome.out = PrettyJson(SuggestionsJson(found));
   return outcome;

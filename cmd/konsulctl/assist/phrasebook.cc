@@ -70,8 +70,7 @@ class BookBuilder {
     for (const Command& each : commands) {
       if (!commands_[each.words].second.empty() || each.words == "ask") continue;
       const std::string verb = WordsOf(each).back();
-      AddEntry(PatternOf(each), kUnlisted,
-               verb == "list" || verb == "read" || verb == "show" || verb == "status");
+      AddEntry(PatternOf(each), kUnlisted, verb == "list" || verb == "read" || verb == "status");
     }
     AddManual();
     std::vector<const Phrasebook::Entry*> counted(book_.words.size());

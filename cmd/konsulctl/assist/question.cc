@@ -31,7 +31,7 @@ std::string SlotByShape(const std::string& text) {
       {"PREFIX", ".+/"},
       {"", "(?i)key/value|k/v|and/or|read/write"},
       {"KEY", ".+/.+"},
-      {"DURATION", R"(\d+[smh])"},
+      {"DURATION", R"(\d+[smhd])"},
       {"ID", "[0-9a-f]{8}-[0-9a-f-]{27}"},
       {"NUMBER", R"(\d+)"},
       {"DC", R"(dc\d+)"}};

@@ -219,6 +219,26 @@ class Ranker {
     return text;
   }
 
+  // Intentions name the source first, but "to billing" is the destination wherever it stands.
+  // Returns false if the question names no source.
+  static bool PutSourceFirst(std::vector<Question::Token>& tokens) {
+    const auto is_name = [](const Question::Token& each) {
+      return each.slot == "SERVICE" || each.slot == "NAME" || each.slot == "TEXT";
+    };
+    const auto to = std::ranges::adjacent_find(tokens, [&](const auto& word, const auto& next) {
+      return (word.text == "to" || word.text == "into") && is_name(next);
+    });
+    if (to == tokens.end()) return true;
+    const std::string slot = to[1].slot;
+    std::rotate(to + 1, to + 2, tokens.end());
+    if (std::ranges::count(tokens, slot, &Question::Token::slot) > 1) return true;
+    const bool from_all = absl::c_any_of(tokens, [](const Question::Token& each) {
+      return each.text == "all" || each.text.starts_with("every") || each.text.starts_with("any");
+    });
+    tokens.insert(tokens.begin(), {from_all ? "*" : "SOURCE", "SERVICE"});
+    return from_all;
+  }
+
   Suggestion Fill(const Phrasebook::Entry& entry) const {
     Suggestion out = {{}, entry.command_words, entry.help, entry.page, !entry.reads};
     std::vector<Question::Token> unused = tokens_;
@@ -239,6 +259,8 @@ class Ranker {
       scope.emplace_back("-http-addr=ADDR_OF_NODE");
       out.complete = false;
     }
+    if (entry.pattern[0] == "intention" && absl::c_count(entry.pattern, "SERVICE") == 2)
+      out.complete &= PutSourceFirst(unused);
     for (absl::string_view word : entry.pattern) {
       const bool optional = absl::ConsumeSuffix(&word, "?");
       const auto at =

@@ -9,6 +9,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "cmd/konsulctl/aliases.h"
 #include "cmd/konsulctl/assist/changes.h"
 #include "cmd/konsulctl/assist/suggest.h"
 #include "cmd/konsulctl/commands.h"
@@ -17,6 +18,7 @@
 #include "cmd/konsulctl/kv_secret.h"
 #include "cmd/konsulctl/pretty_json.h"
 #include "cmd/konsulctl/usage.h"
+#include "cmd/konsulctl/visibility.h"
 #include "core/base/status.h"
 #include "core/base/utf8.h"
 #include "core/jsonschema/schema.h"
@@ -49,12 +51,12 @@ constexpr Duration kKeptTime = 10min;
 
 constexpr Tool kTools[] = {
     {"find_services",
-     "catalog search",
+     "catalog profile list",
      "List services with owner and health.",
      {{{"text", "Part of a name, owner, system, tag or description", false},
        {"owner", "", false, true}}}},
     {"describe_service",
-     "catalog describe",
+     "catalog profile read",
      "A service's owner, links, dependencies, page, and failed scorecard rules with fixes.",
      {{{"service"}}}},
     {"explain_service",
@@ -65,7 +67,7 @@ constexpr Tool kTools[] = {
     {"timeline",
      "timeline",
      "What changed around a service, and the likely causes of its last failure.",
-     {{{"service"}, {"since", "Such as 1h", false, true}}},
+     {{{"service", "Omit it for all changes", false}, {"since", "Such as 1h", false, true}}},
      true},
     {"explain_connection",
      "intention explain",
@@ -73,7 +75,10 @@ constexpr Tool kTools[] = {
      {{{"source"}, {"destination"}}},
      true},
     {"list_alerts", "alert list", "The firing alerts."},
-    {"cluster_status", "status", "The leader and the servers."},
+    {"cluster_status", "status", "The addresses of the leader and the servers."},
+    {"cluster_health", "health", "Unhealthy servers, failing checks and firing alerts.", {}, true},
+    {"list_nodes", "catalog nodes", "List the nodes.", {{{"service", "", false, true}}}},
+    {"list_keys", "kv list", "List the names of KV keys.", {{{"prefix", "", false}}}, true},
     {"search_keys",
      "kv search",
      "Find text in KV keys and values, except secret values.",
@@ -95,7 +100,7 @@ constexpr Tool kTools[] = {
         "The spec of a ConfigEntry has Consul's fields."}}},
      true},
     {"plan_action",
-     "remediation preview",
+     "remediation start -dry-run",
      "Preview a remediation of a service. Changes nothing.",
      {{{"service"},
        {"step", "rollback, restart or maintenance", true, true},
@@ -145,12 +150,14 @@ Words ArgumentsOf(const Tool& tool, const json::object& arguments) {
 }
 
 absl::StatusOr<json::value> RunForJson(Api& api, const char* name, Words words) {
-  const std::vector<Command> all = Commands();
-  const Command& command = *std::ranges::find(all, name, &Command::words);
+  const std::optional<Invocation> found = FindCommand(absl::StrSplit(name, ' '));
+  KONSUL_CHECK(found.has_value());
+  const Command& command = found->command;
+  words.insert(words.begin(), found->args.begin(), found->args.end());
   words.insert(words.begin(), "-format=json");
   KONSUL_ASSIGN_OR_RETURN(const flags::Parsed parsed, ParseFor(command, words));
   KONSUL_ASSIGN_OR_RETURN(const Outcome outcome,
-                          std::get<ServerCommand*>(command.run)(api, parsed));
+                          RunExplained(std::get<ServerCommand*>(command.run), api, parsed));
   absl::StatusOr<json::value> result = record::ParseJson(outcome.out);
   if (!result.ok()) return absl::UnknownError(outcome.error.empty() ? outcome.out : outcome.error);
   if (outcome.error.empty()) return result;
@@ -176,6 +183,22 @@ absl::StatusOr<json::value> ReadPublicKey(Api& api, const std::string& key) {
       {"Key", pair.key},
       {"ModifyIndex", pair.modify_index},
       {text ? "Value" : "Base64", text ? pair.value : absl::Base64Escape(pair.value)}};
+}
+
+// A person approves the plan, so values are text where possible, as in ReadPublicKey.
+json::array WithTextValues(json::array plan) {
+  for (json::value& change : plan) {
+    if (record::JsonView(change)["Type"].Text() != "key") continue;
+    for (const char* side : {"Before", "After"}) {
+      json::object* key = change.get_object()[side].if_object();
+      std::string value;
+      if (key == nullptr || !absl::Base64Unescape(Text(*key, "Value"), &value)) continue;
+      key->erase("Value");
+      (*key)[IsUtf8(value) ? "Value" : "Base64"] =
+          IsUtf8(value) ? value : absl::Base64Escape(value);
+    }
+  }
+  return plan;
 }
 
 }  // namespace
@@ -216,6 +239,7 @@ absl::StatusOr<json::object> Toolbox::Call(absl::string_view name, const json::v
 
   Api::Options scope = api_.options();
   scope.automation = options_.program;
+  scope.observed = std::make_shared<Api::Observed>();
   scope.name_space = record::JsonView(given, "namespace").Text(scope.name_space);
   scope.datacenter = record::JsonView(given, "datacenter").Text(scope.datacenter);
   // With "*", the secret marks of one namespace would be applied to the keys of another.
@@ -250,7 +274,7 @@ Toolbox::Result Toolbox::Run(const Tool& tool, Api& api, const json::object& arg
   if (tool.name == "plan") {
     KONSUL_ASSIGN_OR_RETURN(const auto changes,
                             apply::PlanUnowned(api, Text(arguments, "resources")));
-    return Preview(api, apply::PlanJson(changes), [changes](Api& there) -> Result {
+    return Preview(api, WithTextValues(apply::PlanJson(changes)), [changes](Api& there) -> Result {
       KONSUL_RETURN_IF_ERROR(apply::ApplyUnowned(there, changes));
       return json::object{{"Applied", changes.size()}};
     });

@@ -45,7 +45,7 @@ absl::StatusOr<Outcome> RunList(Api& api, const flags::Parsed& parsed) {
                           {"Index", each.index},
                           {"Size", each.bytes}});
   }
-  return Outcome::Ok(WantsJson(parsed) ? serialize(json) + "\n" : Table(rows));
+  return Outcome::Ok(WantsJson(parsed) ? serialize(json) + "\n" : ListTable(rows, "backups"));
 }
 
 absl::StatusOr<Outcome> RunGet(Api& api, const flags::Parsed& parsed) {
@@ -198,7 +198,7 @@ std::vector<Command> BackupReadCommands() {
       {"backup list", "DESTINATION",
        "List the backups in a directory or in s3://BUCKET/PREFIX, oldest first.",
        BackupStore::WithFlags({}), 1, 1, RunList},
-      {"backup get", "DESTINATION FILE",
+      {"backup download", "DESTINATION FILE",
        "Copy a backup to a file, for `konsulctl snapshot restore`.", with_name, 2, 2, RunGet},
       {"backup drill", "DESTINATION|FILE",
        "Test that a backup can be restored.\n\n"

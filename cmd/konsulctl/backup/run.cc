@@ -265,7 +265,7 @@ Command BackupRun() {
       "after the newest one there, so restarts keep the schedule and several instances share\n"
       "the work. Failures are logged, shown in a health check, and retried within a minute.",
       WithReadFlags(keys::WithKeyFlags(BackupStore::WithFlags(
-          {{"interval", Kind::kString, "TIME",
+          {{"interval", Kind::kString, "DURATION",
             "Time between backups; 0 takes one now and exits. Default: 1h."},
            {"retain", Kind::kString, "N", "Backups to keep; 0 keeps all. Default: 30."},
            {"lock-prefix", Kind::kString, "PREFIX",

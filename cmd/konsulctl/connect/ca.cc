@@ -32,7 +32,7 @@ absl::StatusOr<Outcome> GetConfig(Api& api, const flags::Parsed&) {
 absl::StatusOr<Outcome> SetConfig(Api& api, const flags::Parsed& parsed) {
   const std::string path = parsed.Get("config-file");
   if (path.empty()) return absl::InvalidArgumentError("The -config-file flag is required");
-  KONSUL_ASSIGN_OR_RETURN(const std::string text, path == "-" ? ReadValue(path) : ReadFile(path));
+  KONSUL_ASSIGN_OR_RETURN(const std::string text, ReadFile(path));
   absl::StatusOr<boost::json::object> config = ParseObject(text);
   if (!config.ok()) {
     return Outcome::Failed(absl::StrCat("Error! ", path, " does not contain a JSON object"));

@@ -126,7 +126,7 @@ absl::StatusOr<std::string> ChooseProxy(Api& api, const flags::Parsed& parsed,
 
 absl::Status ReadRegistration(Api& api, const flags::Parsed& parsed, const std::string& id,
                               EnvoyBootstrap& to) {
-  KONSUL_ASSIGN_OR_RETURN(const boost::json::value found, GetJson(api, "/v1/agent/service/" + id));
+  KONSUL_ASSIGN_OR_RETURN(const boost::json::value found, FindJson(api, "/v1/agent/service/" + id));
   if (found.is_null()) {
     return absl::NotFoundError(
         absl::StrCat("No service \"", id, "\" is registered with this agent."));
@@ -139,7 +139,7 @@ absl::Status ReadRegistration(Api& api, const flags::Parsed& parsed, const std::
         "The service \"", id, "\" is not a proxy or gateway. For its sidecar, use -sidecar-for."));
   }
   if (parsed.GetBool("no-central-config")) return absl::OkStatus();
-  const auto config = GetJson(api, "/v1/mesh/service-config/" + subject, {{"stale", ""}});
+  const auto config = FindJson(api, "/v1/mesh/service-config/" + subject, {{"stale", ""}});
   if (!config.ok()) {
     return absl::UnavailableError(
         absl::StrCat(config.status().message(),

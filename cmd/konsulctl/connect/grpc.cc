@@ -34,7 +34,7 @@ std::string CertificatePath(const flags::Parsed& parsed, const char* file) {
 }
 
 absl::StatusOr<boost::json::value> Registration(Api& api, const std::string& id) {
-  KONSUL_ASSIGN_OR_RETURN(boost::json::value service, GetJson(api, "/v1/agent/service/" + id));
+  KONSUL_ASSIGN_OR_RETURN(boost::json::value service, FindJson(api, "/v1/agent/service/" + id));
   if (!service.is_null()) return service;
   return absl::NotFoundError(
       absl::StrCat("No service \"", id, "\" is registered with this agent."));
@@ -99,7 +99,7 @@ absl::Status Refresh(Api& api, const flags::Parsed& parsed, const std::string& s
   if (reply.status != 200) return UnexpectedReply(reply);
   KONSUL_ASSIGN_OR_RETURN(const boost::json::object leaf, ParseObject(reply.body));
   KONSUL_ASSIGN_OR_RETURN(const boost::json::value roots,
-                          GetJson(api, "/v1/agent/connect/ca/roots"));
+                          FindJson(api, "/v1/agent/connect/ca/roots"));
   std::string trusted;
   for (const JsonView root : JsonView(&roots)["Roots"].List()) trusted += root["RootCert"].Text();
   if (trusted.empty() || Text(leaf, "CertPEM").empty()) return NotUnderstood();

@@ -162,7 +162,7 @@ absl::StatusOr<json::object> ServiceOf(const flags::Parsed& parsed) {
 std::string NamespaceOf(Api& api) {
   if (!api.options().name_space.empty()) return api.options().name_space;
   if (api.options().token.empty()) return "";
-  const json::value token = GetJson(api, "/v1/acl/token/self", {{"stale", ""}}).value_or(nullptr);
+  const json::value token = FindJson(api, "/v1/acl/token/self", {{"stale", ""}}).value_or(nullptr);
   return JsonView(token)["Namespace"].Text();
 }
 

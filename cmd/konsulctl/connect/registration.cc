@@ -16,7 +16,7 @@ using record::JsonView;
 
 absl::StatusOr<std::string> FindProxy(Api& api, const std::string& kind,
                                       const std::string& wanted) {
-  KONSUL_ASSIGN_OR_RETURN(const boost::json::value services, GetJson(api, "/v1/agent/services"));
+  KONSUL_ASSIGN_OR_RETURN(const boost::json::value services, FindJson(api, "/v1/agent/services"));
   const bool sidecar = kind == "connect-proxy";
   std::vector<std::string> ids;
   for (const auto& [id, service] : JsonView(&services).Members()) {
@@ -41,7 +41,7 @@ absl::StatusOr<boost::json::value> ReadSidecar(Api& api, const std::string& id,
                                                const std::string& node) {
   KONSUL_ASSIGN_OR_RETURN(
       const boost::json::value found,
-      GetJson(api, node.empty() ? "/v1/agent/service/" + id : "/v1/catalog/node/" + node));
+      FindJson(api, node.empty() ? "/v1/agent/service/" + id : "/v1/catalog/node/" + node));
   const JsonView service = node.empty() ? JsonView(found) : JsonView(found)["Services"][id];
   if (service["Kind"].Text() != "connect-proxy") {
     return absl::NotFoundError(absl::StrCat(
@@ -50,8 +50,8 @@ absl::StatusOr<boost::json::value> ReadSidecar(Api& api, const std::string& id,
   }
   KONSUL_ASSIGN_OR_RETURN(
       const boost::json::value config,
-      GetJson(api, "/v1/mesh/service-config/" + service["Proxy"]["DestinationServiceName"].Text(),
-              {{"stale", ""}}));
+      FindJson(api, "/v1/mesh/service-config/" + service["Proxy"]["DestinationServiceName"].Text(),
+               {{"stale", ""}}));
   boost::json::value merged = service.Value();
   central::Merge(JsonView(config).Object(), merged.get_object());
   return merged;

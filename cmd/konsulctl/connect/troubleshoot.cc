@@ -82,8 +82,8 @@ absl::StatusOr<Sidecar> SidecarOf(Api& api, const Parsed& parsed) {
       if (!each["InMesh"].IsTrue()) continue;
       const mesh::Name name(each["Name"].Text(), each["Namespace"].Text(), peer["Name"].Text());
       KONSUL_ASSIGN_OR_RETURN(const json::value found,
-                              GetJson(api, "/v1/mesh/virtual-address/" + name.name,
-                                      {{"ns", name.space}, {"peer", name.peer}}));
+                              FindJson(api, "/v1/mesh/virtual-address/" + name.name,
+                                       {{"ns", name.space}, {"peer", name.peer}}));
       sidecar.upstreams.push_back({name, "transparent", JsonView(found)["VirtualIPs"].Texts()});
     }
   }

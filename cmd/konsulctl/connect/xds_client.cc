@@ -38,8 +38,8 @@ std::optional<std::string> Environment(const std::string& name) {
   return value == nullptr ? std::nullopt : std::optional<std::string>(value);
 }
 
-absl::StatusOr<boost::json::value> GetJson(Api& api, const std::string& path,
-                                           std::vector<http::QueryParameter> query) {
+absl::StatusOr<boost::json::value> FindJson(Api& api, const std::string& path,
+                                            std::vector<http::QueryParameter> query) {
   KONSUL_ASSIGN_OR_RETURN(const http::Response reply, api.Call("GET", path, std::move(query)));
   if (reply.status == 404) return boost::json::value();
   KONSUL_ASSIGN_OR_RETURN(boost::json::object object, ParseObject(reply.body));
@@ -92,7 +92,7 @@ absl::StatusOr<XdsServer> FindXdsServer(Api& api, const flags::Parsed& parsed) {
   server.host = agent.host.empty() ? server.address.host : agent.host;
   server.tls = own_ca;
   // A service's token usually lacks agent:read.
-  const absl::StatusOr<boost::json::value> self = GetJson(api, "/v1/agent/self");
+  const absl::StatusOr<boost::json::value> self = FindJson(api, "/v1/agent/self");
   server.port_assumed = absl::IsPermissionDenied(self.status());
   if (server.port_assumed) return server;
   KONSUL_RETURN_IF_ERROR(self.status());

@@ -38,8 +38,8 @@ absl::StatusOr<XdsServer> FindXdsServer(Api& api, const flags::Parsed& parsed);
 absl::Status ProbeXdsServer(const env::Env& env, const XdsServer& server);
 
 // A JSON object from the agent; null if it responds with 404. Suspends.
-absl::StatusOr<boost::json::value> GetJson(Api& api, const std::string& path,
-                                           std::vector<http::QueryParameter> query = {});
+absl::StatusOr<boost::json::value> FindJson(Api& api, const std::string& path,
+                                            std::vector<http::QueryParameter> query = {});
 // A variable of this process.
 std::optional<std::string> Environment(const std::string& name);
 

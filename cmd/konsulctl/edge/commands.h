@@ -1,4 +1,4 @@
-// `konsulctl edge`, `device` and `rollout` (docs/reference/cli.md#edge-nodes-and-devices). They own
+// `konsulctl edge` and `device` (docs/reference/cli.md#edge-nodes-and-devices). They own
 // nothing, and suspend and fail as command.h says.
 #ifndef KONSUL_CMD_KONSULCTL_EDGE_COMMANDS_H_
 #define KONSUL_CMD_KONSULCTL_EDGE_COMMANDS_H_

@@ -1,4 +1,4 @@
-// `konsulctl catalog export`. sdk/backstage makes the same entities.
+// `konsulctl catalog backstage`. sdk/backstage makes the same entities.
 // https://backstage.io/docs/features/software-catalog/descriptor-format
 #include <string>
 
@@ -110,7 +110,7 @@ absl::StatusOr<Outcome> ExportEntities(Api& api, const flags::Parsed& parsed) {
 }  // namespace
 
 Command CatalogExport() {
-  return {"catalog export",
+  return {"catalog backstage",
           "",
           "Print services as Backstage entities.\n\n"
           "The default, -format=backstage, is a catalog-info.yaml. -namespace='*' exports "

@@ -13,6 +13,7 @@ namespace konsul::ctl {
 Command CatalogSearch();
 Command CatalogDescribe();
 Command CatalogSet();
+Command CatalogProfileDelete();
 Command CatalogExport();
 Command ScorecardCommand();
 Command NewCommand();

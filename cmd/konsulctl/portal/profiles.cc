@@ -1,4 +1,4 @@
-// `konsulctl catalog search`, `describe` and `set`, and `konsulctl scorecard`.
+// `konsulctl catalog profile` and `konsulctl scorecard`.
 #include <string>
 #include <vector>
 
@@ -9,6 +9,7 @@
 #include "cmd/konsulctl/input.h"
 #include "cmd/konsulctl/json.h"
 #include "cmd/konsulctl/listing.h"
+#include "cmd/konsulctl/object_commands.h"
 #include "cmd/konsulctl/portal/commands.h"
 #include "cmd/konsulctl/pretty_json.h"
 #include "cmd/konsulctl/table.h"
@@ -22,8 +23,6 @@ namespace {
 namespace json = boost::json;
 using flags::Kind;
 using record::JsonView;
-
-constexpr int kExitRuleFailed = 3;
 
 absl::StatusOr<std::vector<http::QueryParameter>> ProfileQuery(const flags::Parsed& parsed) {
   std::vector<http::QueryParameter> query;
@@ -68,7 +67,7 @@ absl::StatusOr<Outcome> SearchProfiles(Api& api, const flags::Parsed& parsed) {
   if (!parsed.positional.empty()) query.push_back({"q", parsed.positional[0]});
   KONSUL_ASSIGN_OR_RETURN(Profiles found, ListProfiles(api, query));
   if (WantsJson(parsed)) return Outcome::Ok(PrettyJson(found.items));
-  if (found.items.empty()) return Outcome::Ok("No service matches.\n");
+  if (found.items.empty()) return Outcome::Ok(ListTable({}, "matching services"));
   for (json::value& each : found.items) each.get_object()["Score"] = ScoreOf(JsonView(each));
   return Outcome::Ok(ObjectTable(found.items, {"Name", "Owner", "System", "Lifecycle", "Instances",
                                                "Healthy", "Score", "Description"}));
@@ -116,6 +115,17 @@ absl::StatusOr<Outcome> SetProfile(Api& api, const flags::Parsed& parsed) {
   return Outcome::Ok("Updated the catalog entry of " + name + "\n");
 }
 
+ObjectKind CatalogEntries() {
+  const std::string path = absl::StrCat("/v1/config/", portal::kCatalogEntry);
+  return {.words = "catalog profile",
+          .noun = "catalog entry",
+          .plural = "catalog entries",
+          .argument = "SERVICE",
+          .list_path = path,
+          .path = path,
+          .delete_help = "The service's instances and their metadata stay."};
+}
+
 absl::StatusOr<Outcome> RunScorecard(Api& api, const flags::Parsed& parsed) {
   Profiles found;
   if (parsed.positional.empty()) {
@@ -131,13 +141,14 @@ absl::StatusOr<Outcome> RunScorecard(Api& api, const flags::Parsed& parsed) {
   if (found.items.empty())
     return Outcome::Failed("Error! No service matches, or the token can read none.");
   Outcome outcome = {.error = found.complete ? "" : "Scored only what the token can read.",
-                     .code = kExitOk};
+                     .code = kExitOk,
+                     .explained = true};
   for (const json::value& each : found.items) {
     const JsonView profile(each);
     const std::string failed = FailedRules(profile);
     absl::StrAppend(&outcome.out, failed.empty() ? "PASS " : "FAIL ", ScoreOf(profile), " ",
                     OneLine(profile["Name"]), "\n", failed);
-    if (!failed.empty()) outcome.code = kExitRuleFailed;
+    if (!failed.empty()) outcome.code = kExitProblems;
   }
   if (WantsJson(parsed)) outcome.out = PrettyJson(found.items);
   return outcome;
@@ -165,7 +176,7 @@ absl::StatusOr<Profiles> ListProfiles(Api& api, std::vector<http::QueryParameter
 }
 
 Command CatalogSearch() {
-  return {"catalog search",
+  return {"catalog profile list",
           "[TEXT]",
           "Find services by name, owner, system, lifecycle, tag or description.",
           WithReadFlags(SelectionFlags()),
@@ -175,8 +186,8 @@ Command CatalogSearch() {
 }
 
 Command CatalogDescribe() {
-  return {"catalog describe", "SERVICE", "Show a service's owner, links, score and page.",
-          WithReadFlags({}),  1,         1,
+  return {"catalog profile read", "SERVICE", "Show a service's owner, links, score and page.",
+          WithReadFlags({}),      1,         1,
           DescribeProfile};
 }
 
@@ -186,7 +197,7 @@ Command CatalogSet() {
     own.push_back({label.meta, Kind::kString, label.is_link ? "URL" : "TEXT",
                    absl::StrCat("Overrides the meta key ", label.meta, ".")});
   own.push_back({"page", Kind::kString, "TEXT|@FILE|-", "The service's page, in Markdown."});
-  return {"catalog set",
+  return {"catalog profile write",
           "SERVICE",
           "Set a service's owner, description or links in its catalog entry.\n\n"
           "The entry outlives the service's instances. An empty value removes a field.",
@@ -195,6 +206,8 @@ Command CatalogSet() {
           1,
           SetProfile};
 }
+
+Command CatalogProfileDelete() { return ObjectCommand<CatalogEntries, Verb::kDelete>(); }
 
 Command ScorecardCommand() {
   return {"scorecard",

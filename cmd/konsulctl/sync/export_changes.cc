@@ -1,4 +1,4 @@
-// `konsulctl export-changes`: turns change streams into CloudEvents. The cursor advances only after
+// `konsulctl sync changes`: turns change streams into CloudEvents. The cursor advances only after
 // the destination has stored the events.
 #include <boost/json.hpp>
 #include <filesystem>
@@ -18,6 +18,7 @@
 #include "cmd/konsulctl/sync/sinks.h"
 #include "cmd/konsulctl/sync/sync.h"
 #include "cmd/konsulctl/until_signal.h"
+#include "cmd/konsulctl/visibility.h"
 #include "core/base/hash.h"
 #include "core/base/status.h"
 #include "core/env/backoff.h"
@@ -167,6 +168,20 @@ struct Exporter {
   fiber::Mutex delivering;
 };
 
+// A stream does not say what ACLs remove from it, so this lists the same keys and services once.
+std::string WhyExportIsPartial(Api& api, const flags::Parsed& parsed) {
+  std::vector<std::string> prefixes = ValuesOf(parsed, "prefix");
+  if (prefixes.empty()) prefixes.emplace_back();
+  if (parsed.Get("table") == "catalog") prefixes.clear();
+  for (const std::string& prefix : prefixes)
+    api.Call("GET", "/v1/kv/" + prefix, {{"keys", ""}, {"separator", "/"}}).IgnoreError();
+  if (parsed.Get("table") != "kv" && !parsed.Has("service"))
+    api.Call("GET", "/v1/catalog/services").IgnoreError();
+  for (const std::string& service : ValuesOf(parsed, "service"))
+    api.Call("GET", "/v1/health/service/" + service).IgnoreError();
+  return WhyIncomplete(api);
+}
+
 absl::StatusOr<Outcome> RunExport(Api& api, client::Host& host, const flags::Parsed& parsed) {
   const std::string path = parsed.Get("cursor"), table = parsed.Get("table");
   if (path.empty()) return absl::InvalidArgumentError("-cursor is required");
@@ -194,6 +209,8 @@ absl::StatusOr<Outcome> RunExport(Api& api, client::Host& host, const flags::Par
   }
   KONSUL_RETURN_IF_ERROR(OutputFile::Create(path).status());
   const env::Env& env = api.env();
+  if (const std::string why = WhyExportIsPartial(api, parsed); !why.empty())
+    Log(env, host, "WARN", why);
   Exporter exporter = {
       api, host, parsed, std::move(sink), source, cursor, fiber::Mutex(env.scheduler)};
   KONSUL_RETURN_IF_ERROR(RunUntilSignal(env, host, [&] {
@@ -218,7 +235,7 @@ absl::StatusOr<Outcome> RunExport(Api& api, client::Host& host, const flags::Par
 
 Command ExportChangesCommand() {
   using flags::Kind;
-  return {"export-changes",
+  return {"sync changes",
           "DESTINATION",
           "Deliver KV and catalog changes as CloudEvents, at least once.\n\n"
           "DESTINATION is a file, a webhook URL, or nats://[USER@]HOST[:PORT]/SUBJECT of a\n"

@@ -1,4 +1,4 @@
-// The destinations of `konsulctl export-changes`.
+// The destinations of `konsulctl sync changes`.
 #ifndef KONSUL_CMD_KONSULCTL_SYNC_SINKS_H_
 #define KONSUL_CMD_KONSULCTL_SYNC_SINKS_H_
 

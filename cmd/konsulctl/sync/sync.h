@@ -1,4 +1,4 @@
-// `konsulctl discover`, `sync` and `export-changes` (docs/reference/sync.md).
+// `konsulctl discover`, `sync` and `sync changes` (docs/reference/sync.md).
 #ifndef KONSUL_CMD_KONSULCTL_SYNC_SYNC_H_
 #define KONSUL_CMD_KONSULCTL_SYNC_SYNC_H_
 

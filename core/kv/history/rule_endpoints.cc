@@ -97,10 +97,24 @@ absl::Status ReadLimits(absl::string_view body, SetRule& set) {
   return rule.Validate();
 }
 
+// Outside the default namespace, history counts against the quota, so the namespace's
+// administrators may manage it for the keys that they can write.
+absl::Status AuthorizeChange(const api::Call& call, absl::string_view prefix) {
+  const api::Caller& caller = call.caller;
+  if (call.node.scope == 0 || caller.Allows(Resource::kOperator, "", Access::kWrite))
+    return caller.Require(Resource::kOperator, "", Access::kWrite);
+  KONSUL_RETURN_IF_ERROR(caller.Require(Resource::kAcl, "", Access::kWrite));
+  return caller.RequirePrefix(Resource::kKey, prefix, Access::kWrite);
+}
+
+constexpr api::Permission kChangesRules("operator:write", Resource::kOperator, Access::kWrite,
+                                        api::Permission::Scope::kHandler);
+
 api::Answer Put(api::Call& call) {
   api::Node& node = call.node;
   SetRule set{.asked = Duration(node.env.clock.WallNow().ns)};
   KONSUL_ASSIGN_OR_RETURN(set.prefix, ParsePrefix(call.request));
+  KONSUL_RETURN_IF_ERROR(AuthorizeChange(call, set.prefix));
   KONSUL_RETURN_IF_ERROR(ReadLimits(call.request.body, set));
   KONSUL_RETURN_IF_ERROR(api::ExecuteAsServer(node, set).status());
   // This server adds the author to a write only once it has applied the rule itself.
@@ -110,6 +124,7 @@ api::Answer Put(api::Call& call) {
 
 api::Answer Delete(api::Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const std::string prefix, ParsePrefix(call.request));
+  KONSUL_RETURN_IF_ERROR(AuthorizeChange(call, prefix));
   KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome,
                           api::ExecuteAsServer(call.node, DeleteRule{prefix}));
   if (outcome.success) return api::BoolReply(call.request, true);
@@ -132,7 +147,7 @@ api::Endpoints RuleEndpoints() {
            .path = "/v1/history/rules",
            .name = "historyRulePut",
            .about = "Enable KV history for a prefix, or change its limits.",
-           .needs = api::kOperatorWrite,
+           .needs = kChangesRules,
            .handler = &Put,
            .parameters = {"prefix"},
            .conflict_status = 409},
@@ -140,7 +155,7 @@ api::Endpoints RuleEndpoints() {
            .path = "/v1/history/rules",
            .name = "historyRuleDelete",
            .about = "Disable KV history for a prefix and delete its history.",
-           .needs = api::kOperatorWrite,
+           .needs = kChangesRules,
            .handler = &Delete,
            .parameters = {"prefix"},
            .conflict_status = 409}};

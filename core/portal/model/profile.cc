@@ -26,7 +26,7 @@ constexpr size_t kRulesMax = 32, kRuleTextMax = 1024;
 
 constexpr char kProduction[] = R"json({"Rules": [
 {"Name": "owner", "Expression": "Owner != ``",
- "Fix": "Name the team: `konsulctl catalog set -owner=TEAM SERVICE`, or the meta key owner."},
+ "Fix": "Name the team: `konsulctl catalog profile write -owner=TEAM SERVICE`, or the meta key owner."},
 {"Name": "health-check", "When": "Instances != 0", "Expression": "Unchecked == 0",
  "Fix": "Register every instance with an HTTP, TCP, gRPC, database or TTL check of its own."},
 {"Name": "two-nodes", "Expression": "Nodes != 0 and Nodes != 1",
@@ -34,7 +34,7 @@ constexpr char kProduction[] = R"json({"Rules": [
 {"Name": "intentions", "When": "InMesh == true", "Expression": "HasIntentions == true",
  "Fix": "State who may call it: `konsulctl intention create -allow CALLER SERVICE`."},
 {"Name": "kv-schema", "When": "HasKeys == true", "Expression": "HasSchema == true",
- "Fix": "Validate its keys: `konsulctl kv schema set PREFIX @schema.json`."},
+ "Fix": "Validate its keys: `konsulctl kv schema write PREFIX @schema.json`."},
 {"Name": "recent-use", "When": "Instances != 0 and Type != worker", "Expression": "Idle == false",
  "Fix": "Nothing has looked it up for 30 days. Deregister it, or set its type to worker."}]})json";
 

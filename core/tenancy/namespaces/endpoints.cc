@@ -185,7 +185,10 @@ absl::StatusOr<std::vector<Namespace>> Visible(Call& call, const std::optional<s
     return state::LastChange(tables, Table::kNamespaces);
   };
   KONSUL_RETURN_IF_ERROR(api::Freeze(call, query).status());
-  std::erase_if(spaces, [&](const Namespace& each) { return !Sees(call, each); });
+  const size_t hidden =
+      std::erase_if(spaces, [&](const Namespace& each) { return !Sees(call, each); });
+  // A read by name must not reveal whether that namespace exists.
+  call.caller.filtered |= hidden > 0 && !name;
   return spaces;
 }
 

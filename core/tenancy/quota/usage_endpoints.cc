@@ -301,7 +301,9 @@ Answer ListBudgets(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const Settings settings, SettingsOf(*tables));
   KONSUL_ASSIGN_OR_RETURN(std::vector<Budget> budgets, Budgets(*tables, now));
   KONSUL_RETURN_IF_ERROR(tables->status());
-  std::erase_if(budgets, [&](const Budget& each) { return !SeesUsage(call, each.name_space); });
+  call.caller.filtered |= std::erase_if(budgets, [&](const Budget& each) {
+                            return !SeesUsage(call, each.name_space);
+                          }) > 0;
   return api::JsonReply(call.request, [&](JsonWriter& json) {
     json.BeginArray();
     for (const Budget& each : budgets) {

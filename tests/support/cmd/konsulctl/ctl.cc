@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "cmd/konsulctl/aliases.h"
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/usage.h"
 
@@ -96,11 +97,9 @@ Outcome CtlTest::Run(const std::vector<std::string>& args) {
 
 void CtlTest::Start(const std::vector<std::string>& args, std::optional<Outcome>& outcome) {
   world.group.Spawn("command", [this, args, &outcome] {
-    for (const Command& command : Commands()) {
-      const Words words = WordsOf(command);
-      if (!BeginsWith(args, words)) continue;
-      const auto parsed =
-          ParseFor(command, {args.begin() + static_cast<ptrdiff_t>(words.size()), args.end()});
+    if (const std::optional<Invocation> found = FindCommand(args)) {
+      const Command& command = found->command;
+      const auto parsed = ParseFor(command, found->args);
       if (!parsed.ok()) {
         outcome = OutcomeOf(parsed.status());
         return;

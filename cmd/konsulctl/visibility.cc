@@ -1,0 +1,50 @@
+#include "cmd/konsulctl/visibility.h"
+
+#include "absl/strings/str_cat.h"
+#include "cmd/konsulctl/acl/api.h"
+#include "cmd/konsulctl/json.h"
+#include "absl/strings/ascii.h"
+
+namespace konsul::ctl {
+namespace {
+
+// A request without a token uses the agent's default token, if it has one.
+bool IsAnonymous(Api& api) {
+  const absl::StatusOr<http::Response> self =
+      api.Send({.path = "/v1/acl/token/self", .timeout = 5s});
+  if (!self.ok() || self->status != 200) return true;
+  return Text(ParseObject(self->body).value_or(boost::json::object()), "AccessorID") ==
+         kAnonymousAccessor;
+}
+
+}  // namespace
+
+std::string WhyIncomplete(Api& api) {
+  const Api::Observed& seen = *api.options().observed;
+  if (seen.filtered) return "ACLs hide some results from this token.";
+  // As in Consul, servers do not tell an anonymous caller that they have filtered a result.
+  if (seen.default_deny && api.options().token.empty() && IsAnonymous(api)) {
+    return "No token was sent, so ACLs may hide results; set -token-file or "
+           "KONSUL_HTTP_TOKEN_FILE.";
+  }
+  return "";
+}
+
+absl::StatusOr<Outcome> RunExplained(ServerCommand* run, Api& api, const flags::Parsed& parsed) {
+  absl::StatusOr<Outcome> outcome = run(api, parsed);
+  const Api::Observed seen = *api.options().observed;
+  if (!outcome.ok()) {
+    const std::string why = absl::IsNotFound(outcome.status()) ? WhyIncomplete(api) : "";
+    if (why.empty()) return outcome;
+    return absl::NotFoundError(absl::StrCat(outcome.status().message(), "\n", why));
+  }
+  const bool printed_a_value = outcome->is_data && !seen.filtered && !seen.last_was_empty;
+  if (outcome->explained || seen.wrote || printed_a_value) return outcome;
+  std::string note = WhyIncomplete(api);
+  if (note.empty() && seen.last_was_empty && absl::StripAsciiWhitespace(outcome->out).empty() && outcome->error.empty())
+    note = "No results.";
+  outcome->AddNote(note);
+  return outcome;
+}
+
+}  // namespace konsul::ctl
