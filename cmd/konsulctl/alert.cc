@@ -101,7 +101,8 @@ ObjectKind AlertDestinations() {
           {"URL", {"url-file", Kind::kString, "FILE", "Read a secret URL from this file."}},
           {"Secret",
            {"secret-file", Kind::kString, "FILE",
-            "The signing key of a webhook or action, or else a bearer token."}},
+            "The signing key of a webhook or action, from `konsulctl keygen`, or else a bearer "
+            "token."}},
           {"CACert",
            {"url-ca-file", Kind::kString, "FILE",
             "CA of the URL. Default: those of the servers' systems."}},

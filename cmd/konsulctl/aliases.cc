@@ -17,7 +17,6 @@ constexpr std::pair<const char*, const char*> kAliases[] = {
     {"catalog export", "catalog backstage"},
     {"catalog search", "catalog profile list"},
     {"catalog set", "catalog profile write"},
-    {"cluster leave", "cluster remove"},
     {"cluster snapshot", "cluster compact"},
     {"rollout", "device rollout"},
     {"device rollout set", "device rollout write"},

@@ -28,6 +28,7 @@ env::Env WithNetwork(const env::Env& env, env::Network* network) {
 void Observe(const http::Request& request, const http::Response& reply, Api::Observed& seen) {
   const absl::string_view body = absl::StripAsciiWhitespace(reply.body);
   seen.wrote |= request.method != "GET";
+  seen.changed_agent |= request.method != "GET" && request.path.starts_with("/v1/agent/");
   seen.filtered |= reply.headers.Has("X-Consul-Results-Filtered-By-ACLs");
   seen.last_was_empty = reply.status == 404 || body == "[]" || body == "{}" || body == "null";
   const bool is_list = reply.headers.Has("X-Consul-Index") || seen.last_was_empty;

@@ -38,6 +38,8 @@ class Api {
     bool filtered = false;      // ACLs removed results
     bool default_deny = false;  // a list came from a cluster whose ACLs deny by default
     bool last_was_empty = false;
+    bool changed_agent = false;  // a write went to the agent itself
+    bool reported_filter = false, reported_deny = false;
   };
   struct Options {
     std::string token;

@@ -47,6 +47,11 @@ absl::StatusOr<Outcome> RunLeave(Api& api, const flags::Parsed& parsed) {
   return Outcome::Ok(absl::StrCat("Success! Removed server: ", who, "\n"));
 }
 
+absl::StatusOr<Outcome> RunRemove(Api& api, const flags::Parsed& parsed) {
+  if (parsed.positional[0].empty()) return absl::InvalidArgumentError("SERVER is empty");
+  return RunLeave(api, parsed);
+}
+
 absl::StatusOr<Outcome> RunSnapshot(Api& api, const flags::Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const http::Response reply,
                           api.Call("PUT", "/v1/cluster/snapshot", {}, "", kSnapshotTimeout));
@@ -72,19 +77,29 @@ Command ClusterJoin() {
       RunJoin};
 }
 
-Command ClusterLeave() {
+Command ClusterRemove() {
   return {"cluster remove",
-          "[SERVER]",
+          "SERVER",
           "Remove a server from the cluster.\n\n"
-          "SERVER is a member's ID, name or RPC address (default: the server at -http-addr).\n"
-          "Returns once the change is committed.\n\n"
+          "SERVER is a member's ID, name or RPC address. Returns once the change is committed.\n\n"
           "The removed server keeps running and does not rejoin after a restart. Use `konsulctl\n"
           "leave` if it should return as a new server. For temporary downtime, just stop the\n"
           "process.",
           {},
-          0,
           1,
-          RunLeave};
+          1,
+          RunRemove};
+}
+
+Command ClusterLeave() {
+  return {
+      "cluster leave",
+      "[SERVER]",
+      "An earlier name of `cluster remove`.\n\nWithout SERVER, removes the server at -http-addr.",
+      {},
+      0,
+      1,
+      RunLeave};
 }
 
 Command ClusterSnapshot() {

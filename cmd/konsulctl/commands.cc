@@ -83,7 +83,7 @@ std::vector<Command> BasicCommands() {
           DoctorCommand(),
           InfoCommand(),
           ClusterJoin(),
-          ClusterLeave(),
+          ClusterRemove(),
           ClusterSnapshot(),
           RaftListPeers(),
           RaftTransferLeader(),
@@ -150,7 +150,7 @@ std::vector<Command> Commands() {
 
 std::vector<Command> CommandsWithUnlisted() {
   std::vector<Command> all = Commands();
-  all.insert(all.end(), {StatusCommand(), ClusterStatus(), ClusterPeers()});
+  all.insert(all.end(), {StatusCommand(), ClusterStatus(), ClusterPeers(), ClusterLeave()});
   return all;
 }
 

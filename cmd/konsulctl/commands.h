@@ -61,6 +61,7 @@ Command ClusterStatus();
 Command ClusterPeers();
 Command ClusterJoin();
 Command ClusterLeave();
+Command ClusterRemove();
 Command ClusterSnapshot();
 Command RaftListPeers();
 Command RaftRemovePeer();

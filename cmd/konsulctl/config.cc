@@ -168,7 +168,7 @@ absl::StatusOr<std::string> HistoryPath(const Parsed& parsed) {
 Result EntryHistory(Api& api, const Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const std::string path, HistoryPath(parsed));
   return ShowListing(api, parsed, path, {{"limit", "1000"}}, {"Index", "Time", "Summary", "Detail"},
-                     "recorded changes");
+                     "changes are recorded");
 }
 
 // An ordinary write, so it is validated, authorized and forwarded like any other.

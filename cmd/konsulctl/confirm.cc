@@ -25,6 +25,7 @@ constexpr Destructive kDestructive[] = {
     {"namespace delete", "", "deletes the namespace with all its data, in every datacenter"},
     {"snapshot restore", "", "replaces stored data with that of the snapshot"},
     {"leave", "", "removes the agent from the cluster and stops it"},
+    {"cluster leave", "", "permanently removes a server"},
     {"cluster remove", "", "permanently removes a server"},
     {"operator raft remove-peer", "", "permanently removes a server"},
     {"acl auth-method delete", "", "also deletes the method's binding rules and tokens"},

@@ -22,6 +22,10 @@ bool IsLocalAddress(const std::string& url) {
          url.starts_with("unix:");
 }
 
+bool MatchesAll(JsonView patterns) {
+  return patterns.IsEmpty() || std::ranges::count(patterns.Texts(), "*") > 0;
+}
+
 class Doctor {
  public:
   Doctor(ClusterSurvey survey, const flags::Parsed& parsed)
@@ -35,6 +39,7 @@ class Doctor {
     }
     CheckBackups();
     CheckAlerts();
+    CheckSilences();
     if (problems_ > 0) absl::StrAppend(&text_, "\nProblems: ", problems_, ".\n");
     json::object result;
     result["Checks"] = results_;
@@ -71,12 +76,13 @@ class Doctor {
     }
     Judge("servers", unhealthy.empty(), "All servers are healthy.",
           "These servers are unhealthy: " + absl::StrJoin(unhealthy, ", ") + ".",
-          "Start them, or remove them with `konsulctl cluster remove`.");
+          "Start each, or if it is gone for good, run `konsulctl cluster remove NAME`.");
     Judge("voters", voters >= 3 && voters % 2 == 1, absl::StrCat("There are ", voters, " voters."),
           voters < 3
               ? "With fewer than 3 voters, one failure stops the cluster."
               : absl::StrCat(voters, " voters survive no more failures than ", voters - 1, "."),
-          "Run 3 or 5 servers. Start one with `konsul agent -server -retry-join=ADDRESS`.");
+          "Run 3 or 5 servers. A new server needs -server and -retry-join, or in a -secure "
+          "cluster, only -join-token.");
     Judge("machines", hosts.size() == voters, "No two voters share an address.",
           "Several voters run on one machine.", "Give each server a machine of its own.");
     Judge("versions", versions.size() <= 1, "All servers run the same version.",
@@ -127,6 +133,8 @@ class Doctor {
     const std::string service = parsed_.Get("backup-service", "konsul-backup");
     const auto instances = survey_.Read("Backups", "/v1/health/service/" + service);
     if (!instances) return;
+    if (JsonView(*instances).IsEmpty() && survey_.MayBeHidden())
+      return survey_.NoteUnknown("Backups: the token may not see the service " + service + ".");
     bool works = false;
     std::string failure;
     for (const JsonView instance : JsonView(*instances).List()) {
@@ -151,19 +159,34 @@ class Doctor {
     for (const JsonView each : JsonView(*destinations).List()) {
       const std::string type = each["Type"].Text();
       if (type != "alertmanager" && type != "slack" && type != "webhook") continue;
-      notifies = true;
-      beats |= each["Heartbeat"].Time() > 0s;
+      notifies |= MatchesAll(each["Namespaces"]) && MatchesAll(each["Services"]) &&
+                  MatchesAll(each["Owners"]);
+      beats |= each["Heartbeat"].Time() > 0s && each["Error"].IsEmpty();
       if (!each["Error"].IsEmpty()) failure = OneLine(each["Error"]);
     }
-    Judge("alerts", notifies && failure.empty(), "Alerts have a destination.",
+    Judge("alerts", notifies && failure.empty(), "Every alert has a destination.",
           destinations->is_null() ? "Alerts are disabled by disable_features."
-          : notifies              ? "An alert destination fails: " + failure
-                                  : "No destination receives alerts.",
-          "Run `konsulctl alert destination write -type=TYPE -url=URL NAME`.");
+          : failure.empty()       ? "No destination receives all alerts, so some may reach nobody."
+                                  : "An alert destination fails: " + failure,
+          "Add or correct one without -match flags; see `konsulctl alert destination write -h`.");
     if (!notifies) return;
     Judge("heartbeat", beats, "A destination receives heartbeats.",
           "Without a leader, the cluster sends no alerts, and nothing would notice.",
           "Write a destination with -heartbeat=1m, and page someone when it stops.");
+  }
+
+  void CheckSilences() {
+    if (Skips("silences")) return;
+    const auto silences = survey_.Read("Silences", "/v1/alert/silences", {{"ns", "default"}});
+    if (!silences) return;
+    std::string name;
+    for (const JsonView each : JsonView(*silences).List()) {
+      if (each["Rule"].Text("*") == "*" && each["Service"].Text("*") == "*")
+        name = each["Name"].Text();
+    }
+    Judge("silences", name.empty(), "No silence covers all alerts.",
+          "The silence " + name + " covers all alerts of the default namespace.",
+          "When it is no longer needed, run `konsulctl alert silence delete " + name + "`.");
   }
 
   ClusterSurvey survey_;
@@ -175,8 +198,9 @@ class Doctor {
 };
 
 std::vector<std::string> DoctorChecks() {
-  return {"leader", "servers", "voters", "machines", "versions", "storage", "acls",     "scripts",
-          "chaos",  "tls",     "http",   "gossip",   "backups",  "alerts",  "heartbeat"};
+  return {"leader",  "servers", "voters",    "machines", "versions", "storage",
+          "acls",    "scripts", "chaos",     "tls",      "http",     "gossip",
+          "backups", "alerts",  "heartbeat", "silences"};
 }
 
 absl::StatusOr<Outcome> RunDoctor(Api& api, const flags::Parsed& parsed) {

@@ -111,6 +111,7 @@ cluster status
 cluster peers
 cluster join 10.0.0.2
 cluster remove n4
+cluster leave n4
 cluster compact
 operator raft list-peers -stale
 operator raft transfer-leader

@@ -95,8 +95,10 @@ absl::StatusOr<Outcome> RunHealth(Api& api, const flags::Parsed& parsed) {
   const auto firing = survey.Read("Alerts", "/v1/alerts", {scope});
   if (firing) alerts = JsonView(*firing).Array();
 
+  const auto is_healthy = [](JsonView server) { return server["Healthy"].IsTrue(); };
   const bool servers_fail =
-      survey.leader().empty() || (servers && !JsonView(*servers)["Healthy"].IsTrue());
+      survey.leader().empty() ||
+      (servers && !std::ranges::all_of(JsonView(*servers)["Servers"].List(), is_healthy));
   const bool checks_fail =
       checks && !checks->empty() && JsonView(checks->front())["Status"].Text() != "maintenance";
   const bool all = parsed.GetBool("all");

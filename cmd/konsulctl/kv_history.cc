@@ -303,9 +303,11 @@ absl::StatusOr<Outcome> RunRuleDelete(Api& api, const flags::Parsed& parsed) {
     absl::StrAppend(&what, " (", Number(rule->get_object(), "Changes"), " changes, ",
                     Number(rule->get_object(), "Bytes"), " bytes)");
   }
-  if (!parsed.GetBool("yes")) {
+  if (!parsed.GetBool("yes") && rule != rules.end()) {
     return Outcome::Failed(absl::StrCat("This would delete ", what, ". To confirm, add -yes"));
   }
+  if (!parsed.GetBool("yes"))
+    return absl::NotFoundError("No history rule has the prefix " + JsonString(prefix));
   KONSUL_ASSIGN_OR_RETURN(const std::string body,
                           Request(api, "DELETE", "rules", {{"prefix", prefix}}));
   return Outcome::Ok(WantsJson(parsed) ? body + "\n" : absl::StrCat("Deleted ", what, "\n"));

@@ -93,6 +93,10 @@ absl::StatusOr<std::vector<Entry>> ReadEntries(absl::string_view text) {
     Entry entry{.key = Text(object, answer ? "Key" : "key"), .flags = Number(object, flags_key)};
     entry.name_space = Text(object, answer ? "Namespace" : "namespace");
     if (entry.key.empty()) return malformed("an entry without a \"key\"");
+    const size_t known =
+        1 + object.count(flags_key) + object.count("namespace") + object.count("partition");
+    if (!answer && !object.contains("value") && object.size() > known)
+      return malformed(absl::StrCat(entry.key, " has no \"value\", but a member that is unknown"));
     const boost::json::value* flags = object.if_contains(flags_key);
     if (flags != nullptr && Number(object, flags_key) == 0 &&
         boost::json::serialize(*flags) != "0") {

@@ -95,12 +95,14 @@ std::string FieldTable(JsonView object) {
 absl::StatusOr<Outcome> ShowListing(Api& api, const flags::Parsed& parsed, const std::string& path,
                                     std::vector<http::QueryParameter> query,
                                     const std::vector<std::string>& columns,
-                                    absl::string_view plural) {
+                                    absl::string_view plural,
+                                    const std::vector<std::string>& empty_header) {
   KONSUL_ASSIGN_OR_RETURN(query, WithMode(parsed, std::move(query)));
   KONSUL_ASSIGN_OR_RETURN(const std::string body, RequestBody(api, "GET", path, std::move(query)));
   if (WantsJson(parsed)) return Outcome::Ok(body + "\n");
   KONSUL_ASSIGN_OR_RETURN(const boost::json::array items, ParseArray(body));
-  return Outcome::Ok(items.empty() ? ListTable({}, plural) : ObjectTable(items, columns));
+  if (!items.empty()) return Outcome::Ok(ObjectTable(items, columns));
+  return Outcome::Ok(ListTable(empty_header.empty() ? Rows() : Rows(1, empty_header), plural));
 }
 
 }  // namespace konsul::ctl

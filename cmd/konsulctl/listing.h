@@ -29,11 +29,12 @@ std::string ObjectTable(const boost::json::array& items, const std::vector<std::
 // One line for each member of an object, and of the objects in it.
 std::string FieldTable(record::JsonView object);
 
-// The table of the list at `path`. For `plural`, see ListTable.
+// The table of the list at `path`. If it is empty, the ListTable of `plural` and `empty_header`.
 absl::StatusOr<Outcome> ShowListing(Api& api, const flags::Parsed& parsed, const std::string& path,
                                     std::vector<http::QueryParameter> query,
                                     const std::vector<std::string>& columns,
-                                    absl::string_view plural);
+                                    absl::string_view plural,
+                                    const std::vector<std::string>& empty_header = {});
 
 }  // namespace konsul::ctl
 

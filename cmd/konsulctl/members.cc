@@ -20,6 +20,7 @@
 #include "cmd/konsulctl/json.h"
 #include "cmd/konsulctl/table.h"
 #include "core/base/status.h"
+#include "re2/re2.h"
 
 namespace konsul::ctl {
 namespace {
@@ -38,15 +39,15 @@ std::string StatusName(uint64_t status) {
 // The API's filter for "alive|left".
 absl::StatusOr<std::string> StatusFilter(const std::string& wanted) {
   std::vector<std::string> any;
-  for (const absl::string_view name : absl::StrSplit(wanted, '|')) {
-    const auto* const found = std::find(std::begin(kStatusNames), std::end(kStatusNames), name);
-    if (found == std::end(kStatusNames)) {
-      return absl::InvalidArgumentError(
-          absl::StrCat("-status is alive, leaving, left or failed, or some of them with | between; "
-                       "not \"",
-                       name, "\""));
-    }
-    any.push_back(absl::StrCat("Status == ", found - std::begin(kStatusNames)));
+  const RE2 pattern(wanted, RE2::Quiet);
+  for (size_t status = 0; status < std::size(kStatusNames); ++status) {
+    if (RE2::PartialMatch(StatusName(status), pattern))
+      any.push_back(absl::StrCat("Status == ", status));
+  }
+  if (any.empty()) {
+    return absl::InvalidArgumentError(
+        absl::StrCat("-status is alive, leaving, left or failed, or a regular expression; not \"",
+                     wanted, "\""));
   }
   return absl::StrJoin(any, " or ");
 }
@@ -110,7 +111,7 @@ absl::StatusOr<Outcome> RunMembers(Api& api, const flags::Parsed& parsed) {
                    .code = kExitNoMembers,
                    .explained = true};
   }
-  if (rows.size() == 1) return Outcome{.code = kExitNoMembers};
+  if (rows.size() == 1) return Outcome{.error = "No member matches.", .code = kExitNoMembers};
   return Outcome::Ok(Table(rows));
 }
 

@@ -1,5 +1,6 @@
 #include "cmd/konsulctl/no_such_service.h"
 
+#include <algorithm>
 #include <boost/json.hpp>
 #include <cstddef>
 #include <set>
@@ -9,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "cmd/flags/nearest.h"
+#include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/json.h"
 #include "cmd/konsulctl/listing.h"
 
@@ -62,13 +64,31 @@ std::string SuggestService(Api& api, const std::string& name) {
   return hint.empty() ? "." : hint;
 }
 
-void WarnOfUnknownService(Api& api, const flags::Parsed& parsed, Outcome& outcome) {
-  const std::string name = parsed.Get("service");
-  if (name.empty() || name.ends_with('*')) return;
-  const absl::StatusOr<boost::json::value> instances = GetJson(api, "/v1/catalog/service/" + name);
-  if (!instances.ok() || !record::JsonView(*instances).IsEmpty()) return;
-  outcome.AddNote(absl::StrCat("Warning: the catalog shows no service ", JsonString(name),
-                               SuggestService(api, name)));
+void WarnOfUnknownNames(Api& api, const flags::Parsed& parsed, Outcome& outcome,
+                        const std::string& service_flag) {
+  const auto is_exact = [](const std::string& name) {
+    return !name.empty() && !name.ends_with('*');
+  };
+  for (const std::string& flag : {service_flag, std::string("match-service")}) {
+    for (const std::string& name : ValuesOf(parsed, flag)) {
+      if (!is_exact(name)) continue;
+      std::vector<http::QueryParameter> scope;
+      if (flag != service_flag) scope.push_back({"ns", "*"});
+      const auto instances = GetJson(api, "/v1/catalog/service/" + name, scope);
+      if (!instances.ok() || !record::JsonView(*instances).IsEmpty()) continue;
+      outcome.AddNote(absl::StrCat("Warning: the catalog shows no service ", JsonString(name),
+                                   SuggestService(api, name)));
+    }
+  }
+  for (const std::string& name : ValuesOf(parsed, "match-namespace")) {
+    if (is_exact(name) && IsMissing(api, "/v1/namespace/" + name))
+      outcome.AddNote(absl::StrCat("Warning: there is no namespace ", JsonString(name), "."));
+  }
+  for (const std::string& name : ValuesOf(parsed, "failover-datacenter")) {
+    const auto known = GetJson(api, "/v1/catalog/datacenters");
+    if (known.ok() && std::ranges::count(record::JsonView(*known).Texts(), name) == 0)
+      outcome.AddNote(absl::StrCat("Warning: there is no datacenter ", JsonString(name), "."));
+  }
 }
 
 }  // namespace konsul::ctl

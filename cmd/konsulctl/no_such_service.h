@@ -15,8 +15,10 @@ std::string NoSuchService(Api& api, const std::string& id);
 // ", did you mean web?" if the catalog has a similar service, or else ".". Suspends.
 std::string SuggestService(Api& api, const std::string& name);
 
-// Adds a warning if -service is an exact name that the catalog lacks. Suspends.
-void WarnOfUnknownService(Api& api, const flags::Parsed& parsed, Outcome& outcome);
+// Adds a warning for each service, namespace or datacenter that a flag names exactly, and that does
+// not exist. It may be created later, so this is no error. Suspends.
+void WarnOfUnknownNames(Api& api, const flags::Parsed& parsed, Outcome& outcome,
+                        const std::string& service_flag = "service");
 
 }  // namespace konsul::ctl
 

@@ -9,6 +9,8 @@
 #include "cmd/konsulctl/json.h"
 #include "cmd/konsulctl/no_such_service.h"
 #include "cmd/konsulctl/pretty_json.h"
+#include "cmd/konsulctl/table.h"
+#include "cmd/konsulctl/visibility.h"
 #include "core/base/status.h"
 
 namespace konsul::ctl {
@@ -80,7 +82,7 @@ absl::StatusOr<Outcome> WriteObject(Api& api, const Parsed& parsed, const Object
     KONSUL_RETURN_IF_ERROR(ChangeObject(api, "PUT", path, query, json::serialize(body)));
   }
   outcome.out = absl::StrCat(done, kind.short_noun, " ", name, "\n");
-  WarnOfUnknownService(api, parsed, outcome);
+  WarnOfUnknownNames(api, parsed, outcome);
   return outcome;
 }
 
@@ -92,6 +94,7 @@ absl::StatusOr<Outcome> DeleteObject(Api& api, const Parsed& parsed, const Objec
     // ACLs may only be hiding it, in which case this is denied.
     if (kind.id.empty())
       KONSUL_RETURN_IF_ERROR(api.Call("DELETE", kind.path + "/" + name).status());
+    if (!kind.id.empty() && !WhyIncomplete(api).empty()) return found.status();
     return NothingToDelete(parsed, found.status().message());
   }
   KONSUL_RETURN_IF_ERROR(found.status());
@@ -208,7 +211,8 @@ absl::StatusOr<Outcome> RunVerb(Verb verb, const ObjectKind& kind, Api& api, con
   if (verb == Verb::kWrite) return WriteObject(api, parsed, kind);
   if (verb == Verb::kDelete) return DeleteObject(api, parsed, kind);
   return ShowListing(api, parsed, kind.list_path, QueryOfFlags(parsed, kind.list_flags),
-                     kind.columns, kind.plural);
+                     kind.columns, kind.plural,
+                     kind.read_as_row ? kind.columns : std::vector<std::string>{"None."});
 }
 
 }  // namespace konsul::ctl

@@ -30,7 +30,7 @@ struct ObjectKind {
   std::string path = {};              // one object is at PATH/NAME, or at PATH/ID if it has an `id`
   std::string key = "Name", id = {};  // members that identify an object
   bool found_in_list = false;         // the API cannot read one object by its name
-  bool read_as_row = false;           // `read` prints the table of `list`
+  bool read_as_row = false;           // `read` and an empty `list` print the columns
   bool merges = false;                // `write` keeps the members that no flag sets
   std::vector<std::string> columns = {};
   std::string write_help = {}, delete_help = {};  // follow the first line of the help

@@ -9,6 +9,7 @@
 #include "cmd/konsulctl/input.h"
 #include "cmd/konsulctl/json.h"
 #include "cmd/konsulctl/listing.h"
+#include "cmd/konsulctl/no_such_service.h"
 #include "cmd/konsulctl/table.h"
 #include "core/base/status.h"
 #include "core/mesh/defaults/name.h"
@@ -184,9 +185,15 @@ Result ExportService(Api& api, const Parsed& parsed) {
         RequestBody(api, "PUT", "/v1/config",
                     {{"ns", "default"}, {"cas", absl::StrCat(Number(entry, "ModifyIndex"))}},
                     json::serialize(entry)));
-    if (written.starts_with("true"))
-      return Outcome::Ok(
-          absl::StrCat("Exported ", name.Text(), " to ", absl::StrJoin(peers, ", "), "\n"));
+    if (!written.starts_with("true")) continue;
+    Outcome outcome = Outcome::Ok(
+        absl::StrCat("Exported ", name.Text(), " to ", absl::StrJoin(peers, ", "), "\n"));
+    WarnOfUnknownNames(api, parsed, outcome, "name");
+    for (const std::string& peer : peers) {
+      if (IsMissing(api, "/v1/peering/" + peer))
+        outcome.AddNote(absl::StrCat("Warning: there is no peering ", JsonString(peer), "."));
+    }
+    return outcome;
   }
   return Outcome::Failed("The exported-services config entry keeps changing; try again");
 }

@@ -76,7 +76,7 @@ absl::StatusOr<Outcome> WriteQuery(Api& api, const Parsed& parsed) {
                                      json::serialize(query))
                              .status());
   Outcome outcome = Outcome::Ok(absl::StrCat("Wrote query ", parsed.positional[0], "\n"));
-  WarnOfUnknownService(api, parsed, outcome);
+  WarnOfUnknownNames(api, parsed, outcome);
   return outcome;
 }
 

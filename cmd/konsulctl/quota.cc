@@ -195,7 +195,12 @@ Result Report(Api& api, const Parsed& parsed) {
   const auto reply = api.Call("GET", "/v1/usage", std::move(query));
   if (parsed.GetBool("csv") && reply.ok() && reply->status == 200)
     return Outcome::Data(reply->body);
-  return Show(parsed, reply, parsed.Has("step") ? UsageText<true> : UsageText<false>);
+  KONSUL_ASSIGN_OR_RETURN(
+      Outcome outcome,
+      Show(parsed, reply, parsed.Has("step") ? UsageText<true> : UsageText<false>));
+  if (Objects(ParseObject(reply->body).value_or(object()), "Rows").empty())
+    outcome.AddNote("No usage is recorded for this namespace, service and period.");
+  return outcome;
 }
 
 Result Configure(Api& api, const Parsed& parsed) {

@@ -191,7 +191,7 @@ absl::StatusOr<Outcome> RunRuleList(Api& api, const flags::Parsed& parsed) {
                     Text(rule, "Mode") == "shared" ? "any" : Text(rule, "Writer"),
                     absl::StrJoin(Texts(rule, "Datacenters"), ",")});
   }
-  return Show(parsed, reply, ListTable(rows, "replicated prefixes"));
+  return Show(parsed, reply, rules.empty() ? "No prefixes are replicated.\n" : Table(rows));
 }
 
 ObjectKind ReplicatedPrefixes() {

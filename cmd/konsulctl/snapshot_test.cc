@@ -301,9 +301,9 @@ TEST_F(SaveTest, WhatDoesNotLeavesWhatWasThere) {
     StopServing();
   }
   ServeArchive("No cluster leader", 500);
-  EXPECT_THAT(Run({"snapshot", "save", path_}).error, HasSubstr("No cluster leader (HTTP 500)"));
+  EXPECT_THAT(Run({"snapshot", "save", path_}).error, HasSubstr("500 (No cluster leader)"));
   EXPECT_THAT(Run({"snapshot", "save", (dir_ / "no" / "x.snap").string()}).error,
-              HasSubstr("No cluster leader (HTTP 500)"));
+              HasSubstr("500 (No cluster leader)"));
   StopServing();
   EXPECT_THAT(Run({"snapshot", "save", path_}).error, HasSubstr("Is the agent running?"));
   ServeArchive(archive);

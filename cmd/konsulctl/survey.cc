@@ -39,6 +39,8 @@ std::optional<boost::json::value> ClusterSurvey::Read(absl::string_view what,
   return std::nullopt;
 }
 
+bool ClusterSurvey::MayBeHidden() { return !WhyIncomplete(api_).empty(); }
+
 Outcome ClusterSurvey::Conclude(const flags::Parsed& parsed, bool has_problems, std::string text,
                                 boost::json::object json) {
   if (std::string why = WhyIncomplete(api_); !why.empty()) NoteUnknown(std::move(why));

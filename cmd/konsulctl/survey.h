@@ -22,6 +22,8 @@ class ClusterSurvey {
   // Suspends. Empty after a failure, which is noted under `what`. Null for a disabled feature.
   std::optional<boost::json::value> Read(absl::string_view what, const std::string& path,
                                          std::vector<http::QueryParameter> query = {});
+  // Suspends. Whether ACLs may have removed something from the responses so far.
+  bool MayBeHidden();
   void NoteUnknown(std::string line) { unknown_.push_back(std::move(line)); }
 
   // Suspends. Prints `text`, or `json` with the list of what is unknown. The exit code is

@@ -1,7 +1,10 @@
 #include "cmd/konsulctl/table.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <cstddef>
+#include <iostream>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
@@ -31,7 +34,11 @@ std::string Table(const std::vector<std::vector<std::string>>& cells) {
 }
 
 std::string ListTable(const std::vector<std::vector<std::string>>& rows, absl::string_view plural) {
-  return rows.size() > 1 ? Table(rows) : absl::StrCat("No ", plural, ".\n");
+  if (rows.size() > 1) return Table(rows);
+  std::string nothing = absl::StrCat("No ", plural, ".\n");
+  if (rows.empty() || isatty(STDOUT_FILENO) == 1) return nothing;
+  std::cerr << nothing;
+  return Table(rows);
 }
 
 }  // namespace konsul::ctl

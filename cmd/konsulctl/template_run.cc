@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "cmd/konsulctl/child.h"
+#include "cmd/konsulctl/visibility.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
 #include "core/env/backoff.h"
@@ -119,6 +120,7 @@ TemplateRun::Pass TemplateRun::WriteAll() {
   }
   answers_.ForgetUnused(!pass.complete || !pass.failed.ok());
   TellAbsent(absent);
+  WarnIfIncomplete(api_, host_);
   for (const std::vector<Target*>& group : groups) {
     std::vector<Target*> published;
     for (Target* target : group) {

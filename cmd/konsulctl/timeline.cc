@@ -34,7 +34,7 @@ std::string ChangesText(JsonView timeline) {
   }
   return absl::StrCat(
       timeline["Truncated"].IsTrue() ? "Some changes are left out; see -limit.\n" : "",
-      ListTable(rows, "changes in this period"));
+      rows.size() == 1 ? "No changes in this period.\n" : Table(rows));
 }
 
 std::string TimelineText(JsonView timeline) {

@@ -8,6 +8,7 @@
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/durations.h"
 #include "cmd/konsulctl/json.h"
+#include "cmd/konsulctl/listing.h"
 #include "core/base/status.h"
 #include "core/record/json_reader.h"
 #include "core/record/json_view.h"
@@ -81,7 +82,10 @@ Result WaitForLeader(Api& api, const Parsed& parsed) {
 
 Result WaitForServers(Api& api, const Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const uint64_t wanted, CountIn("N", parsed.positional[0]));
-  const auto votes = [](const auto& member) {
+  const Instant began = api.env().clock.Now();
+  const auto votes = [&](const auto& member) {
+    // A server that has just crashed counts as healthy until its last contact is too old.
+    if (member.second["LastContact"].Time() > api.env().clock.Now() - began) return false;
     const std::string status = member.second["Status"].Text();
     return member.second["Healthy"].IsTrue() && (status == "leader" || status == "voter");
   };
@@ -142,9 +146,14 @@ Result WaitForKey(Api& api, const Parsed& parsed) {
 Result WaitForAlert(Api& api, const Parsed& parsed) {
   const std::string& rule = parsed.positional[0];
   const auto rule_of = [](JsonView alert) { return alert["Rule"].Text(); };
-  return PollUntil(api, parsed, {.path = "/v1/alerts"}, [&](const std::string&, JsonView alerts) {
-    return AtLeast(1, std::ranges::count(alerts.List(), rule, rule_of), "Firing alerts of " + rule);
-  });
+  Result result =
+      PollUntil(api, parsed, {.path = "/v1/alerts"}, [&](const std::string&, JsonView alerts) {
+        return AtLeast(1, std::ranges::count(alerts.List(), rule, rule_of),
+                       "Firing alerts of " + rule);
+      });
+  if (result.ok() && !result->error.empty() && IsMissing(api, "/v1/alert/rule/" + rule))
+    result->AddNote("No alert rule has this name.");
+  return result;
 }
 
 Result WaitForResponse(Api& api, const Parsed& parsed) {

@@ -12,6 +12,7 @@
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/pretty_json.h"
 #include "cmd/konsulctl/until_signal.h"
+#include "cmd/konsulctl/visibility.h"
 #include "core/agent/watch/view.h"
 #include "core/base/status.h"
 
@@ -46,6 +47,7 @@ class Watcher {
       denials = absl::IsPermissionDenied(reply.status()) ? denials + 1 : 0;
       if (denials == kDenialsMax) return reply.status();
       if (reply.ok()) {
+        WarnIfIncomplete(api_, host_);
         KONSUL_ASSIGN_OR_RETURN(const bool done, Report(*reply));
         if (done) return absl::OkStatus();
         continue;

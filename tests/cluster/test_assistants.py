@@ -121,7 +121,7 @@ class Assistants(SecuredTest):
             ("explain_connection", {"source": "a", "destination": "web"}, "web"),
             ("search_keys", {"text": "a", "namespace": "team"}, "app/port"),
             ("search_keys", {"text": "-reveal", "prefix": "plant"}, "No key"),
-            ("find_command", {"question": "who owns web"}, "catalog describe web"),
+            ("find_command", {"question": "who owns web"}, "catalog profile read web"),
             ("plan", {"resources": keys({"app/port": "1"})}, "read-only"),
         ):
             result = call(tool, **arguments)

@@ -29,7 +29,7 @@ class Usage(ClusterTest):
             said = self.konsul(word).stderr
             self.assertIn(f'unknown command "{word}"\n', said, "nothing that does harm is advised")
             self.assertEqual(len(said.splitlines()), 2)
-        self.assertEqual(self.konsul("exec").stderr, "konsulctl: `exec` is not supported\n")
+        self.assertEqual(self.konsul("exec").stderr, "Error! `exec` is not supported\n")
         self.refused(["agent", "-dve"], "unknown flag -dve, did you mean -dev?")
         self.refused(["agent"], "-data-dir=DIR", "unless -dev is set")
         self.refused(["agent", "-server", "-bootstrap-expect=1"], "-data-dir=DIR")
@@ -172,8 +172,9 @@ class Konsulctl(ClusterTest):
         self.assertIn(f"{session}  s     n1    20s  delete    15s\n", self.ctl("session", "list"))
         self.assertEqual(self.ctl("session", "node", "n1"), self.ctl("session", "list"))
         self.assertIn("renewed", self.ctl("session", "renew", session))
-        for _ in range(2):
-            self.assertIn("destroyed", self.ctl("session", "destroy", session))
+        self.assertIn("destroyed", self.ctl("session", "destroy", session))
+        self.assertEqual(self.ctl("session", "destroy", session), "")
+        self.assertIn("No such session", self.ctl("session", "delete", session, code=1))
         self.assertIn("No such session", self.ctl("session", "info", session, code=1))
         self.assertIn("No such session", self.ctl("session", "renew", session, code=1))
         create = b'[{"KV":{"Verb":"cas","Key":"t","Value":"MQ==","Index":0}}]'
@@ -226,7 +227,7 @@ class Konsulctl(ClusterTest):
         self.assertIn("triggered", self.ctl("reload"))
         self.assertIn("Event ID: ", self.ctl("event", "-name=deploy", "1.2"))
         self.assertIn("role=consul", self.ctl("members", "-detailed", "-status=alive"))
-        self.assertEqual(self.ctl("members", "-status=left|failed", code=2), "")
+        self.assertEqual(self.ctl("members", "-status=left|failed", code=2), "No member matches.\n")
         self.assertIn("n1", self.ctl("members", "-status=alive", "-filter=Tags.role == consul"))
         self.assertEqual(self.ctl("members", "-filter=Tags.role == node", code=2), "")
         self.assertIn("`konsul agent`", self.ctl("agent", "-dev", code=2))
@@ -276,7 +277,7 @@ class Konsulctl(ClusterTest):
         self.assertIn('unknown command "clutser", did you mean cluster?',
                       self.ctl("clutser", "peers", code=2))
         for command in ("cluster status", "cluster peers", "cluster join", "cluster leave",
-                        "cluster snapshot", "operator raft list-peers",
+                        "cluster compact", "operator raft list-peers",
                         "operator raft transfer-leader", "operator raft remove-peer"):
             text = self.ctl(*command.split(), "-h")
             self.assertTrue(text.startswith(f"Usage: konsulctl {command} "), text)

@@ -168,7 +168,7 @@ class Requests(AclTest):
             json.loads(self.succeeds(self.user, *command.split(), "-format=json"))
         self.assertIn("is empty", self.user.ctl("kv", "get", "-token-file=/dev/null", "a").stderr)
         self.assertRegex(self.user.ctl("kv", "get", "-datacenter=x", "a").stderr,
-                         r"^Error! No path.*HTTP 500")
+                         r"^Error! Unexpected response code: 500 .No path")
 
     def test_only_typed_commands_are_confirmed(self):
         command = [f"{BIN}/konsulctl", "kv", "delete", "-recurse",

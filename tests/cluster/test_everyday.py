@@ -9,7 +9,7 @@ import unittest
 from acl_support import AclTest, Client
 from harness import BIN, DEADLINE, wait_until
 
-RELEASED = pathlib.Path(__file__).with_name("released") / "commands-1.0.txt"
+RELEASED = pathlib.Path(__file__).with_name("commands-1.0.txt")
 
 
 class CommandTest(AclTest):
@@ -62,8 +62,10 @@ class Health(CommandTest):
         self.ctl("wait servers 3")
         self.ctl("wait members 3")
         self.servers[2].kill()
+        self.ctl("wait servers 3 -timeout=2s", 1)
         wait_until("the failure", lambda: self.root.ctl("health").returncode == 3)
-        self.assertIn("Healthy voters: 2", self.ctl("wait servers 3 -timeout=3s", 1))
+        self.ctl("wait servers 2")
+        self.ctl("cluster remove", 2)
         self.servers[1].kill()
         self.assertIn("Timed out after 1s", self.ctl("wait leader -timeout=1s", 1))
         wait_until("no leader", lambda: not self.servers[0].api.leader())
@@ -91,14 +93,20 @@ class Doctor(CommandTest):
         self.root = Client(node, secret)
         self.ctl("wait servers 1")
         self.assertEqual(self.problems(self.root), (3, {"voters", "backups", "alerts"}))
-        self.ctl(f"alert destination write -type=slack -url=http://{node.host}:1/ main")
+        destination = f"alert destination write -type=slack -url=http://{node.host}:1/"
+        warnings = self.ctl(f"{destination} -match-service=wbe -match-namespace=shp main")
+        self.assertRegex(warnings, '(?s)no service "wbe".*no namespace "shp"')
+        self.ctl("alert silence write -rule=* -duration=1h all")
+        self.assertEqual(self.problems(self.root), (3, {"voters", "backups", "alerts", "silences"}))
+        self.ctl("alert silence delete all")
+        self.ctl(f"{destination} main")
         self.register("konsul-backup", "critical")
         self.assertEqual(self.problems(self.root), (3, {"voters", "backups", "heartbeat"}))
-        self.ctl(f"alert destination write -type=slack -url=http://{node.host}:1/ -heartbeat=1h main")
+        self.ctl(f"{destination} -heartbeat=1h main")
         self.root.put("/v1/agent/check/pass/service:konsul-backup")
         self.ctl("wait service konsul-backup")
         self.assertEqual(self.problems(self.root, "-skip=voters"), (0, set()))
-        self.assertEqual(Client(node).ctl("doctor", "-skip=backups").returncode, 1)
+        self.assertEqual(Client(node).ctl("doctor").returncode, 1)
         self.ctl("doctor -skip=voter", 2)
 
 
@@ -165,7 +173,7 @@ class Commands(CommandTest):
         self.assertIn("did you mean web?", self.ctl("timeline wbe", 1))
 
     def test_prepared_queries(self):
-        self.assertEqual(self.ctl("query list"), "No prepared queries.\n")
+        self.assertEqual(self.ctl("query list"), "None.\nNo prepared queries.\n")
         self.assertIn("did you mean web?", self.ctl("query write -service=wbe front"))
         self.assertIn("No healthy instance", self.ctl("query execute front", 1))
         self.ctl("query write -service=web -failover-datacenter=dc2 -failover-nearest=2 -dns-ttl=10s front")
@@ -175,6 +183,7 @@ class Commands(CommandTest):
         self.ctl("query write -f=- front", stdin=self.ctl("query read -format=json front"))
         self.assertEqual(self.root.get("/v1/query")[0]["Service"], stored["Service"])
         self.assertIn("did you mean front?", self.ctl("query delete fornt", 1))
+        self.ctl("query delete -if-exists front", 1, Client(self.node))
         self.ctl(f"query delete {stored['ID']}")
         self.assertEqual(self.root.get("/v1/query"), [])
 
@@ -187,7 +196,7 @@ class Commands(CommandTest):
         ):
             self.assertIn(advice, self.ctl(f"alert silence write -duration=2h {name}", 2))
         self.ctl("alert silence write -duration=2h -service= quiet", 2)
-        self.assertEqual(self.ctl("alert silence list"), "No alert silences.\n")
+        self.assertEqual(self.ctl("alert silence list"), "None.\nNo alert silences.\n")
         self.assertIn("all alerts", self.ctl("alert silence write -duration=1d migration"))
         self.assertEqual(self.ctl("alert silence write -duration=1d -rule=* web"), "Wrote silence web\n")
 
@@ -200,6 +209,7 @@ class Commands(CommandTest):
         self.assertNotIn("Deleted", self.ctl("alert rule delete -if-exists web-down"))
         secret = self.root.token("")["SecretID"]
         self.assertNotIn(secret, self.ctl(f"acl token delete -accessor-id={secret}", 1))
+        self.ctl("acl policy delete -if-exists -name=nope")
         self.ctl("kv put app/a 1")
         self.assertIn("nothing was deleted", self.ctl("kv delete app/"))
         self.assertNotIn("nothing", self.ctl("kv delete -recurse app/"))
@@ -233,7 +243,9 @@ class Commands(CommandTest):
         self.ctl("kv history-rule write -max-age=7d app/", client=team)
         self.assertRegex(self.ctl("kv history-rule read app/", client=team), "MaxAge: +7d")
         statuses = [team.status("PUT", "/v1/kv/app/a", str(number) * 3000) for number in range(9)]
-        self.assertEqual((statuses[1], statuses[-1]), (200, 429))
+        self.assertEqual(set(statuses), {200})
+        self.assertIn("leaves 5000 bytes", self.ctl("kv history-rule write -max-bytes=6000 web/", 1, team))
+        self.assertIn("update", self.ctl("kv history app/a", client=team))
         for namespace in ("default", "bank"):
             self.ctl(f"kv history-rule write -namespace={namespace} app/", 1, team)
         for text in ('key_prefix "" { policy = "write" }', 'acl = "write"'):
@@ -242,6 +254,22 @@ class Commands(CommandTest):
         owner = self.client(self.node, acl="write", key_prefix={"": "write"})
         self.assert_denied(owner.request("PUT", "/v1/history/rules?prefix=app/"))
         self.ctl("kv history-rule delete -yes app/", client=team)
+
+    def test_other_mistakes_are_reported(self):
+        pathlib.Path(self.node.directory, "t.tpl").write_text('{{ range service "web" }}{{ .Port }}{{ end }}')
+        for client, why in (
+            (Client(self.node), "No token"),
+            (self.client(self.node, key={"k": "read"}), "ACLs hide"),
+        ):
+            self.assertIn(why, self.ctl("template -once -template=t.tpl:t.out", client=client))
+            self.assertIn(why, self.ctl("watch -type=service -service=web", client=client))
+        self.assertEqual(self.ctl("template -once -template=t.tpl:t.out"), "")
+        self.assertIn("changed an agent in dc1", self.ctl("services register -datacenter=dc2 -name=db"))
+        self.assertNotIn("Warning", self.ctl("services register -datacenter=dc1 -name=db"))
+        self.assertRegex(self.ctl("services export -name=wbe -consumer-peers=x"), '(?s)"wbe".*peering "x"')
+        self.ctl("kv import -", 1, stdin='[{"key": "a", "vaule": "YQ=="}]')
+        self.assertIn("No alert rule", self.ctl("wait alert -timeout=200ms servce-down", 1))
+        self.assertIn("n1", self.ctl("members -status=^a"))
 
     def test_ask_keeps_the_direction_of_traffic(self):
         self.register("billing", "passing")

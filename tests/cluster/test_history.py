@@ -147,7 +147,7 @@ class History(AclTest):
         at = write(root, "app/a", "x\nold\nz")
         write(root, "app/a", "x\nnew\nz")
         write(root, "app/b", "\x1b[31m")
-        self.assertRegex(run("history-rule", "list"), r'"app/" +5 +1h0m0s +67108864 +3 ')
+        self.assertRegex(run("history-rule", "list"), r'"app/" +5 +1h +67108864 +3 ')
         self.assertRegex(run("history", "-limit=1", "app/a"), r"update +7 +app/a .*\n.*older changes")
         self.assertEqual(len(json.loads(run("history", "-recurse", "-format=json", "app/"))), 3)
         self.assertEqual(run("get", f"-at={at}", "app/a"), "x\nold\nz\n")

@@ -261,7 +261,7 @@ class Discovery(SegmentTest):
         self.assertEqual(ctl("segment", "write", "web", "-discover=db,cache", "-cidr=fd00::/8").returncode, 0)
         self.assertRegex(ctl("segment", "list").stdout, r"web +db,cache +fd00::/8")
         self.assertEqual(ctl("segment", "read", "web").stdout, ctl("segment", "list").stdout)
-        self.assertIn("not defined", ctl("segment", "read", "db").stderr)
+        self.assertIn('No network segment "db"', ctl("segment", "read", "db").stderr)
         self.assertEqual(ctl("segment", "check", "web", "db").returncode, 0)
         self.assertEqual(ctl("segment", "check", "db", "web").returncode, 1)
         self.assertEqual(api.request("GET", "/v1/operator/segment").json(), ["", "web"])

@@ -123,7 +123,7 @@ TEST_F(AclTest, BadInputChangesNothing) {
       {{"acl", "token", "create"}, "at least one link"},
       {{"acl", "token", "create", "-node-identity=n"}, "NAME:DC"},
       {{"acl", "token", "create", "-policy-name=p", "-var=name:x"}, "exactly one"},
-      {{"acl", "token", "create", "-policy-name=p", "-expires-ttl=1d"}, "must be a duration"},
+      {{"acl", "token", "create", "-policy-name=p", "-expires-ttl=1y"}, "is not a duration"},
       {{"acl", "policy", "create"}, "-name is required"},
       {{"acl", "policy", "delete", "-name=x"}, "No such policy with name x"},
       {{"acl", "auth-method", "create", "-name=m", "-type=jwt", "-config={s3cret"}, "JSON object"},

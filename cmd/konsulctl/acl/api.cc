@@ -61,8 +61,10 @@ absl::StatusOr<std::string> ResolveAclId(Api& api, const AclKind& kind, const st
   std::erase_if(matches,
                 [&](const auto& each) { return !Text(each, kind.id_key).starts_with(prefix); });
   if (matches.size() == 1) return Text(matches[0], kind.id_key);
-  return absl::NotFoundError(absl::StrCat("Error! ", matches.empty() ? "No " : "More than one ",
-                                          kind.noun, " ID starts with that prefix"));
+  return absl::Status(
+      matches.empty() ? absl::StatusCode::kNotFound : absl::StatusCode::kFailedPrecondition,
+      absl::StrCat("Error! ", matches.empty() ? "No " : "More than one ", kind.noun,
+                   " ID starts with that prefix"));
 }
 
 absl::StatusOr<std::string> ResolveAclName(Api& api, const AclKind& kind, const std::string& name) {

@@ -6,6 +6,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
 #include "cmd/konsulctl/acl/api.h"
 #include "cmd/konsulctl/acl/fields.h"
 #include "cmd/konsulctl/acl/format.h"
@@ -87,7 +88,10 @@ absl::StatusOr<Outcome> Update(const AclKind& kind, Api& api, const flags::Parse
 }
 
 absl::StatusOr<Outcome> Delete(const AclKind& kind, Api& api, const flags::Parsed& parsed) {
-  KONSUL_ASSIGN_OR_RETURN(const std::string id, TargetOf(kind, api, parsed));
+  const absl::StatusOr<std::string> target = TargetOf(kind, api, parsed);
+  if (absl::IsNotFound(target.status()))
+    return NothingToDelete(parsed, absl::StripPrefix(target.status().message(), "Error! "));
+  KONSUL_ASSIGN_OR_RETURN(const std::string id, target);
   KONSUL_ASSIGN_OR_RETURN(const bool existed, DeleteAclObject(api, kind.Path(id)));
   // The ID is not repeated, because it could be a misplaced secret.
   if (!existed)

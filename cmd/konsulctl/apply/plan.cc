@@ -167,7 +167,8 @@ class Planner {
   // template's owner is its own source.
   absl::StatusOr<bool> IsAdoptable(const Scope& scope, const std::string& owner) {
     const Owner other = {.name = std::string(absl::StripPrefix(owner, "konsulctl/"))};
-    if (OwnerText(other) != owner || owner_.source == owner_.name) return false;
+    const bool has_files = !owner_.source.empty() && owner_.source != owner_.name;
+    if (OwnerText(other) != owner || !has_files) return false;
     KONSUL_ASSIGN_OR_RETURN(const Live inventory, cluster_.ReadKey(scope, InventoryKey(other)));
     return inventory.value &&
            Text(ObjectIn(Text(*inventory.value, "Value")), "Source") == other.name;

@@ -192,7 +192,7 @@ class Ranker {
 
   // Removes the token that fits best from `unused`, and returns its text.
   static std::string Take(std::vector<Question::Token>& unused, const std::string& slot,
-                          bool optional) {
+                          bool guesses) {
     Words kinds = {slot};
     if (slot == "PREFIX") kinds = {"PREFIX", "FOLDER", "KEY"};
     if (slot == "KEY") kinds = {"KEY", "PREFIX"};
@@ -202,7 +202,7 @@ class Ranker {
       kinds.insert(kinds.end(), {"TEXT", "SERVICE", "NAMESPACE"});
     const bool is_name = slot == "SERVICE" || slot == "NODE" || slot == "NAMESPACE" ||
                          slot == "KEY" || slot == "PREFIX";
-    if (is_name && !optional) kinds.insert(kinds.end(), {"TEXT", "NAME"});
+    if (is_name && guesses) kinds.insert(kinds.end(), {"TEXT", "NAME"});
     auto found = unused.end();
     if (slot == "VALUE") {
       found = absl::c_find_if(
@@ -263,10 +263,11 @@ class Ranker {
       out.complete &= PutSourceFirst(unused);
     for (absl::string_view word : entry.pattern) {
       const bool optional = absl::ConsumeSuffix(&word, "?");
+      const bool guesses = absl::ConsumeSuffix(&word, "?") || !optional;
       const auto at =
           static_cast<size_t>(absl::c_find_if(word, absl::ascii_isupper) - word.begin());
       const std::string value =
-          at == word.size() ? "" : Take(unused, std::string(word.substr(at)), optional);
+          at == word.size() ? "" : Take(unused, std::string(word.substr(at)), guesses);
       if (optional && value.empty()) continue;
       out.complete &= at == word.size() || !value.empty();
       out.words.push_back(value.empty() ? std::string(word)

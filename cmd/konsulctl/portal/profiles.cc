@@ -67,7 +67,7 @@ absl::StatusOr<Outcome> SearchProfiles(Api& api, const flags::Parsed& parsed) {
   if (!parsed.positional.empty()) query.push_back({"q", parsed.positional[0]});
   KONSUL_ASSIGN_OR_RETURN(Profiles found, ListProfiles(api, query));
   if (WantsJson(parsed)) return Outcome::Ok(PrettyJson(found.items));
-  if (found.items.empty()) return Outcome::Ok(ListTable({}, "matching services"));
+  if (found.items.empty()) return Outcome::Ok("No service matches.\n");
   for (json::value& each : found.items) each.get_object()["Score"] = ScoreOf(JsonView(each));
   return Outcome::Ok(ObjectTable(found.items, {"Name", "Owner", "System", "Lifecycle", "Instances",
                                                "Healthy", "Score", "Description"}));

@@ -169,7 +169,7 @@ struct Exporter {
 };
 
 // A stream does not say what ACLs remove from it, so this lists the same keys and services once.
-std::string WhyExportIsPartial(Api& api, const flags::Parsed& parsed) {
+void WarnIfExportIsPartial(Api& api, client::Host& host, const flags::Parsed& parsed) {
   std::vector<std::string> prefixes = ValuesOf(parsed, "prefix");
   if (prefixes.empty()) prefixes.emplace_back();
   if (parsed.Get("table") == "catalog") prefixes.clear();
@@ -179,7 +179,7 @@ std::string WhyExportIsPartial(Api& api, const flags::Parsed& parsed) {
     api.Call("GET", "/v1/catalog/services").IgnoreError();
   for (const std::string& service : ValuesOf(parsed, "service"))
     api.Call("GET", "/v1/health/service/" + service).IgnoreError();
-  return WhyIncomplete(api);
+  WarnIfIncomplete(api, host);
 }
 
 absl::StatusOr<Outcome> RunExport(Api& api, client::Host& host, const flags::Parsed& parsed) {
@@ -209,8 +209,7 @@ absl::StatusOr<Outcome> RunExport(Api& api, client::Host& host, const flags::Par
   }
   KONSUL_RETURN_IF_ERROR(OutputFile::Create(path).status());
   const env::Env& env = api.env();
-  if (const std::string why = WhyExportIsPartial(api, parsed); !why.empty())
-    Log(env, host, "WARN", why);
+  WarnIfExportIsPartial(api, host, parsed);
   Exporter exporter = {
       api, host, parsed, std::move(sink), source, cursor, fiber::Mutex(env.scheduler)};
   KONSUL_RETURN_IF_ERROR(RunUntilSignal(env, host, [&] {

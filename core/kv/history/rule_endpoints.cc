@@ -13,6 +13,7 @@
 #include "core/record/json_impl.h"
 #include "core/record/json_reader.h"
 #include "core/state/meta.h"
+#include "core/tenancy/tenant/namespace.h"
 
 namespace konsul::history {
 namespace {
@@ -110,12 +111,35 @@ absl::Status AuthorizeChange(const api::Call& call, absl::string_view prefix) {
 constexpr api::Permission kChangesRules("operator:write", Resource::kOperator, Access::kWrite,
                                         api::Permission::Scope::kHandler);
 
+// A history that filled the quota would block the team's writes, and deleting keys would free
+// nothing. So a team's rules together get half of the quota, and a new one half of what is left.
+absl::Status FitIntoQuota(const api::Call& call, SetRule& set) {
+  if (call.node.scope == 0 || call.caller.Allows(Resource::kOperator, "", Access::kWrite))
+    return absl::OkStatus();
+  KONSUL_ASSIGN_OR_RETURN(const auto space,
+                          tenant::Find(*call.node.root.store.Read(), call.node.name_space));
+  if (!space || space->quota.bytes == 0) return absl::OkStatus();
+  KONSUL_ASSIGN_OR_RETURN(const std::vector<Rule> rules, ListRules(*call.node.store.Read()));
+  uint64_t room = space->quota.bytes / 2;
+  for (const Rule& rule : rules) {
+    if (rule.prefix != set.prefix) room -= std::min(room, rule.max_bytes);
+  }
+  const bool is_new = std::ranges::count(rules, set.prefix, &Rule::prefix) == 0;
+  if (is_new && set.max_bytes == 0)
+    set.max_bytes = std::clamp(room / 2, kBytesMin, Rule().max_bytes);
+  if (set.max_bytes <= room) return absl::OkStatus();
+  return absl::InvalidArgumentError(absl::StrCat(
+      "MaxBytes: history may take half of the namespace's byte quota, which leaves ", room,
+      " bytes for this rule; lower MaxBytes of this or another rule, or have the quota raised"));
+}
+
 api::Answer Put(api::Call& call) {
   api::Node& node = call.node;
   SetRule set{.asked = Duration(node.env.clock.WallNow().ns)};
   KONSUL_ASSIGN_OR_RETURN(set.prefix, ParsePrefix(call.request));
   KONSUL_RETURN_IF_ERROR(AuthorizeChange(call, set.prefix));
   KONSUL_RETURN_IF_ERROR(ReadLimits(call.request.body, set));
+  KONSUL_RETURN_IF_ERROR(FitIntoQuota(call, set));
   KONSUL_RETURN_IF_ERROR(api::ExecuteAsServer(node, set).status());
   // This server adds the author to a write only once it has applied the rule itself.
   node.consensus.ReadBarrier(server::Consistency::kDefault, node.ReadDeadline()).IgnoreError();

@@ -42,10 +42,10 @@ function RuleDialog(props: { prefix: string; rule?: Rule; onClose: () => void })
   const [prefix, setPrefix] = useState(props.prefix);
   const [versions, setVersions] = useState(String(limits.MaxVersions));
   const [age, setAge] = useState(shortDuration(limits.MaxAge));
-  const [size, setSize] = useState(String(limits.MaxBytes / MIB));
+  const [size, setSize] = useState(inTeam && !rule ? '' : String(limits.MaxBytes / MIB));
   async function save() {
     if (!/^\d+$/.test(versions.trim())) throw new Error('Versions per key must be a whole number.');
-    if (!(Number(size) > 0 && Number(size) < Infinity))
+    if (size.trim() && !(Number(size) > 0 && Number(size) < Infinity))
       throw new Error('The size must be a positive number of MiB.');
     if (!age.trim()) throw new Error('Enter a maximum age, such as 30d.');
     if (!rule && rules?.some(({ Prefix }) => Prefix === prefix)) {
@@ -54,7 +54,7 @@ function RuleDialog(props: { prefix: string; rule?: Rule; onClose: () => void })
     const json = {
       MaxVersions: Number(versions),
       MaxAge: apiDuration(age),
-      MaxBytes: Math.round(Number(size) * MIB),
+      MaxBytes: size.trim() ? Math.round(Number(size) * MIB) : undefined,
     };
     await api.put(historyPath('rules', { prefix }), { json });
     toast.success(`History is ${rule ? 'updated' : 'enabled'} for ${describePrefix(prefix)}.`);
@@ -94,7 +94,10 @@ function RuleDialog(props: { prefix: string; rule?: Rule; onClose: () => void })
           inputMode="decimal"
           value={size}
           onChange={setSize}
-          hint={inTeam && "Retained versions count against the namespace's byte quota."}
+          hint={
+            inTeam &&
+            "It counts against the namespace's byte quota. Leave it empty for the default."
+          }
         />
         <p class="muted small">
           {rule

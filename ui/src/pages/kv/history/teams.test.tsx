@@ -29,7 +29,7 @@ it.each([
 it('lets a team enable history in days, for its own prefixes', async () => {
   const { click, fill } = show('team', TEAM);
   await click('Enable history');
-  screen.getByText(/count against the namespace's byte quota/);
+  screen.getByText(/counts against the namespace's byte quota/);
   expect(screen.getByLabelText<HTMLInputElement>('Maximum age').value).toBe('30d');
   await fill({ Prefix: 'ap/' });
   await screen.findByText('Your token lacks key:write on "ap/".');
@@ -37,9 +37,6 @@ it('lets a team enable history in days, for its own prefixes', async () => {
   await click('Enable');
   await screen.findByText('History is enabled for app/.');
   expect(changes()).toEqual([
-    [
-      'PUT /v1/history/rules?prefix=app%2F&ns=team',
-      { MaxVersions: 100, MaxAge: '168h', MaxBytes: 2 ** 26 },
-    ],
+    ['PUT /v1/history/rules?prefix=app%2F&ns=team', { MaxVersions: 100, MaxAge: '168h' }],
   ]);
 });
