@@ -59,15 +59,9 @@ absl::StatusOr<File> ReadEntry(const std::string& path) {
     if (!parsed.ok()) return malformed(parsed.status().message());
     file.json = boost::json::serialize(*parsed);
   }
-  boost::json::parser parser;
-  boost::system::error_code error;
-  const size_t end = parser.write(file.json, error);
-  if (error) {
-    return malformed("line ", 1 + absl::c_count(file.json.substr(0, end), '\n'), ": JSON ",
-                     error.message());
-  }
-  const boost::json::value value = parser.release();
-  record::JsonReader reader(value);
+  const absl::StatusOr<boost::json::value> value = ParseJsonFile(file.json);
+  if (!value.ok()) return malformed(value.status().message());
+  record::JsonReader reader(*value);
   reader.Read("Kind", file.kind);
   reader.Read("Name", file.name);
   reader.Read("Namespace", file.name_space);

@@ -1,5 +1,7 @@
 #include "cmd/konsulctl/input.h"
 
+#include <algorithm>
+#include <boost/json/parser.hpp>
 #include <boost/locale/encoding_utf.hpp>
 #include <filesystem>
 #include <iostream>
@@ -63,6 +65,15 @@ absl::StatusOr<std::string> ReadValue(const std::string& argument) {
   }
   KONSUL_ASSIGN_OR_RETURN(std::string bytes, ReadBinaryValue(argument));
   return DecodeText(std::move(bytes));
+}
+
+absl::StatusOr<boost::json::value> ParseJsonFile(const std::string& text) {
+  boost::json::parser parser;
+  boost::system::error_code error;
+  const size_t end = parser.write(text, error);
+  if (!error) return parser.release();
+  const auto line = 1 + std::ranges::count(text.substr(0, end), '\n');
+  return absl::DataLossError(absl::StrCat("line ", line, ": JSON ", error.message()));
 }
 
 std::string TrimSecret(absl::string_view text) {

@@ -3,6 +3,7 @@
 #ifndef KONSUL_CMD_KONSULCTL_INPUT_H_
 #define KONSUL_CMD_KONSULCTL_INPUT_H_
 
+#include <boost/json/value.hpp>
 #include <string>
 
 #include "absl/status/statusor.h"
@@ -22,6 +23,9 @@ absl::StatusOr<std::string> ReadFile(const std::string& path);
 // As ReadBinaryValue with DecodeText. InvalidArgument if the argument is the name of a file,
 // because the "@" was probably forgotten.
 absl::StatusOr<std::string> ReadValue(const std::string& argument);
+
+// The JSON in a user's file. DataLoss names the line of a syntax error, but not the file.
+absl::StatusOr<boost::json::value> ParseJsonFile(const std::string& text);
 
 // A token or key from a file, without the byte order mark and whitespace that editors add.
 std::string TrimSecret(absl::string_view text);

@@ -91,6 +91,7 @@ absl::StatusOr<std::vector<json::object>> IntentionsOf(const Parsed& parsed) {
   if (parsed.GetBool("file")) {
     for (const std::string& path : parsed.positional) {
       KONSUL_ASSIGN_OR_RETURN(const std::string text, ReadFile(path));
+      KONSUL_RETURN_IF_ERROR(Annotate(ParseJsonFile(text).status(), path));
       absl::StatusOr<json::object> intention = ParseObject(text);
       if (!intention.ok()) return absl::DataLossError(StrCat(path, " is not a JSON object"));
       if (!Objects(*intention, "Permissions").empty()) {

@@ -80,11 +80,11 @@ absl::StatusOr<std::vector<Entry>> ReadEntries(absl::string_view text) {
   const auto malformed = [](absl::string_view why) {
     return absl::UnknownError(absl::StrCat("Error! The data to import is malformed: ", why));
   };
-  boost::system::error_code error;
-  const boost::json::value value = boost::json::parse({text.data(), text.size()}, error);
-  if (error || !value.is_array()) return malformed("not a JSON list");
+  const absl::StatusOr<boost::json::value> value = ParseJsonFile(std::string(text));
+  if (!value.ok()) return malformed(value.status().message());
+  if (!value->is_array()) return malformed("not a JSON list");
   std::vector<Entry> entries;
-  for (const boost::json::value& element : value.get_array()) {
+  for (const boost::json::value& element : value->get_array()) {
     if (!element.is_object()) return malformed("not a list of objects");
     const boost::json::object& object = element.get_object();
     // The API itself writes them in capitals, and an empty value as null.

@@ -146,8 +146,8 @@ absl::StatusOr<Outcome> RunWrite(Api& api, const flags::Parsed& parsed) {
   const bool is_json = absl::StartsWith(absl::StripAsciiWhitespace(text), "{");
   const absl::StatusOr<json::object> read = is_json ? ParseObject(text) : hcl::Parse(text);
   if (!read.ok()) {
-    return absl::UnknownError(
-        absl::StrCat("Error! ", file, ": ", is_json ? "invalid JSON" : read.status().message()));
+    return absl::UnknownError(absl::StrCat(
+        "Error! ", file, ": ", (is_json ? ParseJsonFile(text).status() : read.status()).message()));
   }
   json::object space = FromHcl(*read).get_object();
   KONSUL_ASSIGN_OR_RETURN(const std::string name,

@@ -7,7 +7,6 @@
 #include "cmd/konsulctl/object_commands.h"
 #include "cmd/konsulctl/pretty_json.h"
 #include "core/base/status.h"
-#include "core/record/json_reader.h"
 
 namespace konsul::ctl {
 namespace {
@@ -57,10 +56,10 @@ absl::StatusOr<json::object> QueryDefinition(const Parsed& parsed) {
     return absl::InvalidArgumentError("give either -service with the other flags, or only -f");
   if (!parsed.Has("f")) return query;
   KONSUL_ASSIGN_OR_RETURN(const std::string text, ReadFile(parsed.Get("f")));
-  const absl::StatusOr<json::value> file = record::ParseJson(text);
-  if (file.ok() && file->is_object()) return file->get_object();
-  return absl::FailedPreconditionError(
-      absl::StrCat(parsed.Get("f"), " must hold one JSON object. ", file.status().message()));
+  const absl::StatusOr<json::value> file = ParseJsonFile(text);
+  KONSUL_RETURN_IF_ERROR(Annotate(file.status(), parsed.Get("f")));
+  if (file->is_object()) return file->get_object();
+  return absl::DataLossError(parsed.Get("f") + " is not a JSON object");
 }
 
 absl::StatusOr<Outcome> WriteQuery(Api& api, const Parsed& parsed) {

@@ -24,10 +24,8 @@ using flags::Kind;
 // JSON, or else HCL.
 absl::StatusOr<boost::json::object> ReadObject(absl::string_view text) {
   if (!absl::StartsWith(absl::StripLeadingAsciiWhitespace(text), "{")) return hcl::Parse(text);
-  boost::system::error_code error;
-  boost::json::value value = boost::json::parse({text.data(), text.size()}, error);
-  if (!error) return std::move(value.as_object());
-  return absl::InvalidArgumentError(absl::StrCat("not JSON: ", error.message()));
+  KONSUL_ASSIGN_OR_RETURN(boost::json::value value, ParseJsonFile(std::string(text)));
+  return std::move(value.as_object());
 }
 
 struct Definitions {

@@ -26,6 +26,7 @@ std::string WhyRolledBack(const boost::json::object& reply) {
 absl::StatusOr<Outcome> RunTxn(Api& api, const flags::Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const std::string operations,
                           ReadValue(parsed.positional.empty() ? "-" : parsed.positional[0]));
+  KONSUL_RETURN_IF_ERROR(Annotate(ParseJsonFile(operations).status(), "The operations"));
   KONSUL_ASSIGN_OR_RETURN(std::vector<http::QueryParameter> query, WithMode(parsed, {}));
   KONSUL_ASSIGN_OR_RETURN(
       const http::Response reply,

@@ -221,6 +221,14 @@ class Commands(CommandTest):
             self.ctl(f"acl policy create -name={encoding} -rules=@web.hcl")
             self.ctl("kv put file @web.hcl")
             self.assertEqual(self.root.request("GET", "/v1/kv/file?raw").body, path.read_bytes())
+        for command in (
+            "kv import -",
+            "txn -",
+            "services register -",
+            "config write -",
+            "query write -f=- q",
+        ):
+            self.assertIn("line 3: JSON", self.ctl(command, 1, stdin='{\n"a": 1,\n}'))
         self.assertIn("write @web.hcl", self.ctl("acl set-agent-token dns web.hcl", 2))
         self.assertIn("no token with this secret", self.ctl("acl set-agent-token dns dns.token"))
         self.assertNotIn("Warning", self.ctl(f"acl set-agent-token dns {self.root.secret}"))
