@@ -6,6 +6,7 @@
 #include "absl/strings/str_join.h"
 #include "core/acl/builtin.h"
 #include "core/acl/endpoints.h"
+#include "core/acl/policy/denial.h"
 #include "core/acl/runtime.h"
 #include "core/acl/tenancy.h"
 #include "core/api/reply.h"
@@ -48,6 +49,15 @@ struct Question {
           "Invalid Access: it is read or write, and for keys also list or write-prefix");
     }
     return rights.Decide(*type, segment, *level);
+  }
+
+  // Also accepts "write-any", which no single rule decides.
+  absl::StatusOr<bool> IsAllowed(const policy::Authorizer& rights) const {
+    const auto type = policy::FindName<api::Resource>(policy::kResourceNames, resource);
+    if (type && HasNames(*type) && segment.empty() && access == "write-any")
+      return policy::WritesAny(rights, *type);
+    KONSUL_ASSIGN_OR_RETURN(const policy::Decision decision, Put(rights));
+    return decision.allowed;
   }
 
   std::string resource, segment, access;
@@ -128,15 +138,15 @@ Answer AuthorizeAll(Call& call) {
   json.BeginArray();
   for (const boost::json::value& each : body.get_array()) {
     KONSUL_ASSIGN_OR_RETURN(const Question question, Question::Read(each));
-    policy::Decision decision{.allowed = true};
+    bool allowed = true;
     if (call.caller.identity != nullptr) {
-      KONSUL_ASSIGN_OR_RETURN(decision, question.Put(call.caller.identity->authorizer));
+      KONSUL_ASSIGN_OR_RETURN(allowed, question.IsAllowed(call.caller.identity->authorizer));
     }
     json.BeginObject();
     json.Add("Resource", question.resource);
     if (!question.segment.empty()) json.Add("Segment", question.segment);
     json.Add("Access", question.access);
-    json.Add("Allow", decision.allowed);
+    json.Add("Allow", allowed);
     json.EndObject();
   }
   json.EndArray();

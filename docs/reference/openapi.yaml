@@ -10251,7 +10251,7 @@ components:
       type: [string, integer]
     Names: {type: [array, 'null'], items: {type: string}}
     Texts: {type: [object, 'null'], additionalProperties: {type: string}}
-    AclPermission: {type: object, required: [Resource, Access], properties: {Resource: {type: string}, Segment: {type: string}, Access: {type: string, enum: [read, list, write, write-prefix]}}}
+    AclPermission: {type: object, required: [Resource, Access], properties: {Resource: {type: string}, Segment: {type: string}, Access: {type: string, enum: [read, list, write, write-prefix, write-any]}}}
     AclTemplate: {type: object, properties: {TemplateName: {type: string}, Schema: {type: string}, Template: {type: string}, Description: {type: string}}}
     TxnOp:
       type: object

@@ -53,7 +53,7 @@ spec:
       = /Causes/0 {"Index":$(at),"Kind":"kv"}
       ~ /Causes/0/Summary one of 2 keys
       ~ /Causes/0/Undo -at=$(add $(at) | -1) -yes \$'app/y\\047\\n' && konsulctl kv rollback .* 'app/it'\\''s'$
-      ~ /Changes history-rule set plain/
+      ~ /Changes history-rule write plain/
       ~ /Changes event reload
       !~ /Changes other
       !~ /Causes later
@@ -102,7 +102,21 @@ spec:
     as $(nodeless)
     GET $(t)/web
       !~ . h1|app/
+
+    # The timeline of a whole namespace has no causes, and is filtered in the same way.
+    GET $(t)/*
+      == @X-Consul-Results-Filtered-By-ACLs true
+      ~ . service-intentions/db
+      !~ . h1|h2|app/|other|reload
+    as $(narrow)
+    GET $(t)/*
+      < 403
     as $(root)
+    GET $(t)/*?limit=1000
+      = . {"Service":"","Causes":[],"Truncated":false}
+      ~ . db on h2.*event other.*key other.*service-intentions/db
+    GET $(t)/*?at=now
+      < 400 Invalid at
 
     # Only the first instance with a version is a deployment.
     for node h3 | h1
@@ -157,6 +171,35 @@ spec:
     GET $(t)/db?ns=team&kind=update
       len /Changes 30 34
       ~ . Port: 39 -.{1,6} 40
+    PUT /v1/config?ns=team {"Kind":"service-defaults","Name":"mine"}
+    GET $(t)/*?ns=team
+      ~ . db/a.*service-defaults/mine
+      !~ . h2|intentions|app/
+    GET $(t)/*?limit=1000
+      !~ . mine|h4
+
+    # A team's administrators manage its history, within half of its quota.
+    PUT /v1/namespace {"Name":"small","Quota":{"Bytes":40000}}
+    token admin namespace "small" { acl = "write" key_prefix "a" { policy = "write" } }
+    token member namespace "small" { key_prefix "" { policy = "write" } }
+    as $(admin)
+    PUT /v1/history/rules?prefix=a/&ns=small {}
+    GET /v1/history/rules?ns=small
+      == /0/MaxBytes 10000
+    PUT /v1/history/rules?prefix=aa/&ns=small {"MaxBytes":10001}
+      < 400 leaves 10000 bytes
+    for query prefix=b/&ns=small | prefix=a/ | prefix=a/&ns=team
+      PUT /v1/history/rules?$(query) {}
+        < 403
+    end
+    POST /v1/internal/acl/authorize?ns=small [{"Resource":"key","Access":"write-any"},{"Resource":"service","Access":"write-any"},{"Resource":"intention","Access":"write-any"}]
+      == /*/Allow [true,false,false]
+    as $(member)
+    DELETE /v1/history/rules?prefix=a/&ns=small
+      < 403
+    as $(admin)
+    DELETE /v1/history/rules?prefix=a/&ns=small
+    as $(root)
 
     # The limits on services and prefixes.
     instance h6 | wide | passing | ,"Meta":{"depends-on":"$(times 64 | d# | ,)"}
@@ -192,3 +235,6 @@ spec:
     GET $(t)/web
       == /Instances 0
       !~ . h1
+    as $(nodeless)
+    GET $(t)/*
+      < 400 Network segments

@@ -12,6 +12,7 @@ const (
 	AclPermissionAccessList        AclPermissionAccess = "list"
 	AclPermissionAccessRead        AclPermissionAccess = "read"
 	AclPermissionAccessWrite       AclPermissionAccess = "write"
+	AclPermissionAccessWriteAny    AclPermissionAccess = "write-any"
 	AclPermissionAccessWritePrefix AclPermissionAccess = "write-prefix"
 )
 

@@ -165,7 +165,7 @@ export interface components {
             Resource: string;
             Segment?: string;
             /**  */
-            Access: "read" | "list" | "write" | "write-prefix";
+            Access: "read" | "list" | "write" | "write-prefix" | "write-any";
         };
         AclTemplate: {
             TemplateName?: string;

@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { setToken } from '../lib';
+import { resetPermissions } from '../lib/permissions';
 import {
   grant,
   mockApi,
@@ -171,5 +172,27 @@ describe('write buttons', () => {
     await user.type(screen.getByLabelText('Key name'), 'app/a');
     await waitFor(() => expect(asked().at(-1)!.body).toContain('"app/a"'));
     expect(create.disabled).toBe(false);
+  });
+});
+
+describe('buttons that create an object of any name', () => {
+  it.each([
+    ['kv/', 'Create folder', 'key:write app/*'],
+    ['intentions', 'Create intention', 'intention:write web'],
+    ['config', 'Create entry', 'mesh:write'],
+    ['events', 'Fire an event', 'event:write deploy'],
+    ['remediation', 'Preview a run', 'service:write web'],
+  ])('%s hides "%s" from a token that only reads', async (path, name, permission) => {
+    grant(permission);
+    const { unmount } = open(path);
+    await screen.findByText(name);
+    unmount();
+    grant('agent:read server-1', permission.replace('write', 'read'));
+    resetPermissions();
+    open(path);
+    await waitFor(() => expect(gated()).toEqual(['Metrics']));
+    await screen.findByRole('heading', { level: 1 });
+    await new Promise((resolve) => setTimeout(resolve, 50));
+    expect(screen.queryByText(name)).toBeNull();
   });
 });

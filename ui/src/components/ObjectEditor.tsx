@@ -4,8 +4,9 @@ import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { api, apiPath } from '../lib/api';
 import type { Resource } from '../lib/hooks';
-import type { Needs } from '../lib/permissions';
+import type { Need, Needs } from '../lib/permissions';
 import { Button } from './Button';
+import { CanAny } from './Can';
 import { Fields, fromDraft, toDraft, type FieldList, type Values } from './Fields';
 import { Confirm } from './Modal';
 import type { Column } from './Table';
@@ -28,6 +29,8 @@ export interface ObjectKind<T> {
   unsent?: string[];
   /** The permissions for any object of this kind. */
   needs?: Needs;
+  /** Creating any object needs one of these, besides `needs`. */
+  createdWith?: Need[];
   /** The permissions for one object or draft, if they depend on it. */
   needsFor?: (object: Partial<T>) => Needs;
   /** Shown above the fields of a stored object. */
@@ -135,8 +138,8 @@ export function useObjectEditor<T extends Named>(
     setOpen(undefined);
     list.refresh();
   }
-  const createButton = (variant?: 'primary') =>
-    list.data !== undefined && (
+  const createButton = (variant?: 'primary') => {
+    const button = list.data !== undefined && (
       <Button
         small={!variant}
         variant={variant}
@@ -147,6 +150,8 @@ export function useObjectEditor<T extends Named>(
         Create {kind.noun}
       </Button>
     );
+    return kind.createdWith ? <CanAny of={kind.createdWith}>{button}</CanAny> : button;
+  };
   const rowButton = (stored: T, deleting: boolean) => (
     <Button
       small

@@ -18,7 +18,7 @@ type Resource =
   | 'session';
 
 export interface Need {
-  permission: `${Resource}:${'read' | 'write'}` | 'key:write-prefix';
+  permission: `${Resource}:${'read' | 'write' | 'write-any'}` | 'key:write-prefix';
   /** The key, or the name of the service, node or event. */
   name: string;
   /** The default is the selected namespace. */

@@ -77,7 +77,10 @@ export function grant(...granted: string[]): void {
   mockApi({
     'POST /v1/internal/acl/authorize': ({ body }) =>
       (JSON.parse(body) as Record<string, string>[]).map(({ Resource, Access, Segment }) => ({
-        Allow: allows(`${Resource}:${Access!.replace('-prefix', '')} ${Segment}`),
+        Allow:
+          Access === 'write-any'
+            ? granted.some((each) => each.startsWith(`${Resource}:write`))
+            : allows(`${Resource}:${Access!.replace('-prefix', '')} ${Segment}`),
       })),
   });
 }

@@ -184,7 +184,7 @@ Texts: TypeAlias = dict[str, Any] | None
 class AclPermission(TypedDict):
     Resource: str
     Segment: NotRequired[str]
-    Access: Literal['read', 'list', 'write', 'write-prefix']
+    Access: Literal['read', 'list', 'write', 'write-prefix', 'write-any']
 
 
 class AclTemplate(TypedDict):

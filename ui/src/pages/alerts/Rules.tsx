@@ -8,7 +8,7 @@ import {
   type Column,
   type ObjectKind,
 } from '../../components';
-import { currentNs, DEFAULT_NS, shortDuration, usePolled } from '../../lib';
+import { currentNs, DEFAULT_NS, need, shortDuration, usePolled } from '../../lib';
 import { POLL_MS } from './Firing';
 import { patternNeed, ServiceHint } from './service';
 
@@ -88,6 +88,7 @@ const RULE: ObjectKind<Rule> = {
       { name: 'Disabled', label: 'Disabled', kind: 'checkbox' },
     ];
   },
+  createdWith: [need('service:write-any'), need('operator:write')],
   needsFor: ({ Type = '', Service }) => patternNeed(TYPES[Type]?.only ? '' : Service),
   deleteNote: () => 'A built-in rule of the same name applies again.',
 };

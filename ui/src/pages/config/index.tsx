@@ -2,6 +2,7 @@ import { FileCog, Plus } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import {
   Button,
+  CanAny,
   Card,
   Confirm,
   FilterBar,
@@ -15,7 +16,7 @@ import {
   TextField,
   type Column,
 } from '../../components';
-import { DEFAULT_NS, navigate, useLive, useNs, useQueryParam, useRoute } from '../../lib';
+import { DEFAULT_NS, navigate, need, useLive, useNs, useQueryParam, useRoute } from '../../lib';
 import { nameText } from '../mesh/name';
 import { NoneVisible } from '../services/parts';
 import { EntryPage } from './EntryPage';
@@ -95,9 +96,11 @@ function EntryList() {
         title="Config entries"
         description="Protocols, routing, gateways and other central settings of the mesh."
         actions={
-          <Button variant="primary" icon={Plus} onClick={() => setCreating(true)}>
-            Create entry
-          </Button>
+          <CanAny of={[need('service:write-any'), need('intention:write-any'), need('mesh:write')]}>
+            <Button variant="primary" icon={Plus} onClick={() => setCreating(true)}>
+              Create entry
+            </Button>
+          </CanAny>
         }
       />
       <FilterBar>

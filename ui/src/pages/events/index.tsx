@@ -18,6 +18,7 @@ import {
   apiPath,
   downloadCsv,
   formatBytes,
+  need,
   useAgent,
   useDc,
   usePaged,
@@ -94,7 +95,11 @@ export default function Events() {
     <Empty
       icon={Radio}
       title="No events"
-      action={<Button onClick={() => setFiring(true)}>Fire the first event</Button>}
+      action={
+        <Button needs={need('event:write-any')} onClick={() => setFiring(true)}>
+          Fire the first event
+        </Button>
+      }
     >
       Events appear here as they are fired, for example with <code>konsulctl event</code>.
       {ACLsEnabled && (
@@ -115,7 +120,12 @@ export default function Events() {
       >
         Export CSV
       </Button>
-      <Button variant="primary" icon={Zap} onClick={() => setFiring(true)}>
+      <Button
+        variant="primary"
+        icon={Zap}
+        needs={need('event:write-any')}
+        onClick={() => setFiring(true)}
+      >
         Fire an event
       </Button>
     </>

@@ -21,6 +21,7 @@ import {
 import {
   href,
   navigate,
+  need,
   request,
   useLive,
   useQueryParam,
@@ -192,7 +193,12 @@ export default function Intentions() {
         title="Intentions"
         description="Which services may connect to each other in the mesh. The matching intention with the highest precedence decides."
         actions={
-          <Button variant="primary" icon={Plus} onClick={() => open([EditDialog])}>
+          <Button
+            needs={need('intention:write-any')}
+            variant="primary"
+            icon={Plus}
+            onClick={() => open([EditDialog])}
+          >
             Create intention
           </Button>
         }

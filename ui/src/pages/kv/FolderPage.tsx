@@ -26,7 +26,11 @@ function Keys({ prefix }: { prefix: string }) {
     <Empty
       icon={FolderOpen}
       title={prefix ? 'This folder is empty' : 'No keys yet'}
-      action={<LinkButton href={createHref(prefix)}>Create the first key</LinkButton>}
+      action={
+        <LinkButton needs={need('key:write-any')} href={createHref(prefix)}>
+          Create the first key
+        </LinkButton>
+      }
     >
       Keys hold configuration, feature flags and locks. Only keys that you may read are listed.
     </Empty>
@@ -85,10 +89,19 @@ export function FolderPage({ prefix }: { prefix: string }) {
                 Delete folder
               </Button>
             )}
-            <Button icon={FolderPlus} onClick={() => setDialog('create')}>
+            <Button
+              needs={need('key:write-any')}
+              icon={FolderPlus}
+              onClick={() => setDialog('create')}
+            >
               Create folder
             </Button>
-            <LinkButton variant="primary" icon={Plus} href={createHref(prefix)}>
+            <LinkButton
+              needs={need('key:write-any')}
+              variant="primary"
+              icon={Plus}
+              href={createHref(prefix)}
+            >
               Create key
             </LinkButton>
           </>

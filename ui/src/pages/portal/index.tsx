@@ -23,6 +23,7 @@ import {
   hasFeature,
   href,
   lowerAscii,
+  need,
   usePaged,
   usePolled,
   useQueryParam,
@@ -201,7 +202,12 @@ export default function Portal() {
   const actions = (
     <>
       <ScorecardSelect />
-      <LinkButton variant="primary" icon={Plus} href={href(['portal', 'new'])}>
+      <LinkButton
+        variant="primary"
+        icon={Plus}
+        needs={need('key:write-any')}
+        href={href(['portal', 'new'])}
+      >
         New service
       </LinkButton>
     </>

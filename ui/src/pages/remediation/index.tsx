@@ -106,7 +106,9 @@ function Overview() {
   const inUse = !!policies.data?.length || runs.data?.some(isActive);
   const actions = (
     <>
-      <Button onClick={() => setDialog('manual')}>Preview a run</Button>
+      <Button needs={need('service:write-any')} onClick={() => setDialog('manual')}>
+        Preview a run
+      </Button>
       <Button
         variant={stopped ? 'primary' : inUse ? 'danger' : 'ghost'}
         needs={need('operator:write')}

@@ -1,4 +1,5 @@
 import type { FieldList, ObjectKind } from '../../components';
+import { need } from '../../lib';
 import { patternNeed, ServiceHint } from '../alerts/service';
 import { BASE, type Step } from './Run';
 
@@ -56,6 +57,7 @@ export const POLICY: ObjectKind<Policy> = {
     },
   ],
   unsent: ['Blocked'],
+  createdWith: [need('service:write-any')],
   needsFor: ({ Service }) => (Service?.trim() ? patternNeed(Service) : []),
   deleteNote: () => 'Its active run stops.',
 };
