@@ -111,7 +111,7 @@ absl::StatusOr<Outcome> RunMembers(Api& api, const flags::Parsed& parsed) {
                    .code = kExitNoMembers,
                    .explained = true};
   }
-  if (rows.size() == 1) return Outcome{.error = "No member matches.", .code = kExitNoMembers};
+  if (rows.size() == 1) return Outcome{.code = kExitNoMembers};
   return Outcome::Ok(Table(rows));
 }
 

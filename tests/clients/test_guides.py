@@ -114,7 +114,8 @@ PAGES = {
                           between="konsulctl namespace delete pr-42", steps={
         "name=checkout": 'konsulctl() { command konsulctl "$@" -yes; }; @; unset -f konsulctl',
         "scorecard cart": "refused 'FAIL 2/4 cart' 'konsulctl scorecard cart'",
-        "catalog profile list": "@; grep cart last", "catalog backstage": "@; grep payments catalog-info.yaml"}),
+        "catalog profile list": "@; grep cart last",
+        "catalog backstage": "@; grep payments catalog-info.yaml"}),
     # test_llama.py asks a model.
     "guides/assistants": Page(DEV + "; konsulctl kv put checkout/config blue", omitted="-model-url", steps={
         "who owns": "@; grep 'catalog profile read' last", "-run": "@; grep -x blue last"}),

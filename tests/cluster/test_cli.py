@@ -227,7 +227,7 @@ class Konsulctl(ClusterTest):
         self.assertIn("triggered", self.ctl("reload"))
         self.assertIn("Event ID: ", self.ctl("event", "-name=deploy", "1.2"))
         self.assertIn("role=consul", self.ctl("members", "-detailed", "-status=alive"))
-        self.assertEqual(self.ctl("members", "-status=left|failed", code=2), "No member matches.\n")
+        self.assertEqual(self.ctl("members", "-status=left|failed", code=2), "")
         self.assertIn("n1", self.ctl("members", "-status=alive", "-filter=Tags.role == consul"))
         self.assertEqual(self.ctl("members", "-filter=Tags.role == node", code=2), "")
         self.assertIn("`konsul agent`", self.ctl("agent", "-dev", code=2))

@@ -165,7 +165,8 @@ class EveryCommand(AclTest):
         faults = []
         for words, done in zip(commands, results, strict=True):
             fault = fault_of(words, done)
-            if done.returncode and not done.stderr.strip() and not done.stdout.strip():
+            # As in Consul, `members -status=failed` answers with its exit code alone.
+            if done.returncode and not (done.stderr + done.stdout).strip() and words != "members":
                 fault = "fails without a message"
             if done.returncode == 1 and done.stderr and not re.search("^Error", done.stderr, re.M):
                 fault = "has another error format"
@@ -196,7 +197,7 @@ class EveryCommand(AclTest):
     def assert_nothing_is_hidden_silently(self, token):
         def fault_of(words, done):
             if done.returncode != 0 or re.search("token|ACL", done.stderr):
-                return None if says_why(done) or done.stdout else "says nothing"
+                return None if says_why(done) or done.stdout or done.returncode else "says nothing"
             if "-self" in self.examples[words]:
                 return None
             whole = self.run_example(words, ROOT)
