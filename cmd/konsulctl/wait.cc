@@ -70,7 +70,13 @@ Awaited AtLeast(uint64_t wanted, ptrdiff_t found, absl::string_view what) {
 }
 
 // A follower still names a leader that has just failed, but a consistent read needs a real one.
-Result WaitForLeader(Api& api, const Parsed& parsed) {
+Result WaitForLeader(Api& caller, const Parsed& parsed) {
+  // This needs no permission, and a new cluster may not know the token of the environment.
+  Api::Options anonymous = caller.options();
+  anonymous.token.clear();
+  anonymous.name_space.clear();
+  anonymous.observed = std::make_shared<Api::Observed>();
+  Api api(caller.env(), caller.server(), std::move(anonymous));
   return PollUntil(api, parsed,
                    {.path = "/v1/catalog/service/consul", .query = {{"consistent", ""}}},
                    [](const std::string&, JsonView servers) {

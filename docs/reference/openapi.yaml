@@ -10031,7 +10031,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/PortalService'}
-              examples: {portalService: {value: {"Name":"shop","Owner":"","System":"","Lifecycle":"","Type":"","Description":"","Repository":"","Runbook":"","APIDocs":"","Page":"","Tags":[],"DependsOn":["db"],"Instances":1,"Healthy":1,"Unchecked":1,"Nodes":1,"HasEntry":false,"InMesh":false,"HasIntentions":false,"HasKeys":false,"HasSchema":false,"Idle":false,"Rules":4,"Failed":[{"Rule":"owner","Fix":"Name the team: `konsulctl catalog profile write -owner=TEAM SERVICE`, or the meta key owner."},{"Rule":"health-check","Fix":"Register every instance with an HTTP, TCP, gRPC, database or TTL check of its own."},{"Rule":"two-nodes","Fix":"Run instances on at least two nodes."}]}}}
+              examples: {portalService: {value: {"Name":"shop","Owner":"","System":"","Lifecycle":"","Type":"","Description":"","Repository":"","Runbook":"","APIDocs":"","Page":"","Tags":[],"DependsOn":["db"],"Instances":1,"Healthy":1,"Unchecked":1,"Nodes":1,"HasEntry":false,"InMesh":false,"HasIntentions":false,"HasKeys":false,"HasSchema":false,"Idle":false,"Rules":4,"Failed":[{"Rule":"owner","Fix":"Set the meta key owner, or run `konsulctl catalog profile write -owner=TEAM SERVICE`."},{"Rule":"health-check","Fix":"Register every instance with an HTTP, TCP, gRPC, database or TTL check of its own."},{"Rule":"two-nodes","Fix":"Run instances on at least two nodes."}]}}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '404':
           description: It has no instance and no catalog entry.

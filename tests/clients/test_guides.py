@@ -109,7 +109,7 @@ PAGES = {
     ),
     # No Prometheus runs here, so the watch reports an error.
     "guides/capacity": Page(HEALTHY, steps={
-        "/v1/anomaly/series": "konsulctl wait api /v1/anomaly/watch/requests 'Error.:.[^\"]'"}),
+        "/v1/anomaly/series": "konsulctl wait api /v1/anomaly/watches 'Error.:.[^\"]'"}),
     "guides/portal": Page(DEV + "; echo '# Cart' >README.md",
                           between="konsulctl namespace delete pr-42", steps={
         "name=checkout": 'konsulctl() { command konsulctl "$@" -yes; }; @; unset -f konsulctl',

@@ -94,7 +94,7 @@ class Llama(ClientTest):
         self.assertEqual(len(self.replies), 3, self.replies)
         call, first, second = (reply["choices"][0]["message"] for reply in self.replies)
         self.assertEqual(self.replies[0]["choices"][0]["finish_reason"], "tool_calls", call)
-        self.assertIn("$ konsulctl catalog search\n", output)
+        self.assertIn("$ konsulctl catalog profile list\n", output)
         for answer in (first, second):
             self.assertTrue(answer["content"].strip())
             self.assertIn(answer["content"], output)

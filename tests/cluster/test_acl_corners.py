@@ -93,11 +93,14 @@ class Corners(AclTest):
         file.write_text(ROOT + "\r\n", encoding="utf-8-sig")
         self.succeeds(nobody, "kv", "put", f"-token-file={file}", "a", "1")
         file.write_text(ROOT, encoding="utf-16")
+        self.succeeds(nobody, "kv", "get", f"-token-file={file}", "a")
+        file.write_text(ROOT, encoding="utf-16-le")  # without a byte order mark
         self.assertIn("is not an ACL token", nobody.ctl("kv", "get", f"-token-file={file}", "a").stderr)
-        for encoding in ("utf-16", "latin-1"):
-            file.write_text(rules(key={"é": "read"}), encoding=encoding)
-            done = self.root.ctl("acl", "policy", "create", "-name=p", f"-rules=@{file}")
-            self.assertIn("UTF-8", done.stderr)
+        create = ["acl", "policy", "create", "-name=p", f"-rules=@{file}"]
+        file.write_text(rules(key={"é": "read"}), encoding="latin-1")
+        self.assertIn("UTF-8", self.root.ctl(*create).stderr)
+        file.write_text(rules(key={"é": "read"}), encoding="utf-16")
+        self.assertIn('key "é"', self.succeeds(self.root, *create))
 
 
 if __name__ == "__main__":

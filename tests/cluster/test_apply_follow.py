@@ -210,7 +210,7 @@ class Rollouts(HealthTest):
             self.proxy(lambda method, path, body: 500 if is_write(method, body) and "dc2" in path else None),
             code=1,
         )
-        self.assertIn("was rolled back: injected", output)
+        self.assertIn("was rolled back: Unexpected response code: 500 (injected)", output)
         self.assertEqual(self.versions(), [b"1"] * 3)
         failures = [500, 500]
         self.apply(self.on_health_read(lambda now: failures.pop() if failures and b"2" in now else None))

@@ -24,7 +24,7 @@ class ApplyMesh(ApplyTest):
         return str(done.stdout + done.stderr)
 
     def entries(self) -> list[str]:
-        return sorted(self.config("list", "-namespace=*").split())
+        return sorted(self.succeeds(self.dc, "config", "list", "-namespace=*").split())
 
     def assert_export_matches(self, *flags: str) -> None:
         target = pathlib.Path(self.directory, "export")

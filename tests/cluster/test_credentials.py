@@ -249,7 +249,7 @@ class Federation(CredentialsTest):
             (node for node in nodes if "(secret)" in self.ctl(node, "replication", "conflicts")), None))
         self.assertIsNone(json.loads(self.ctl(loser, "replication", "conflicts", "-format=json"))[0]["Value"])
         self.assertIn("planted", self.ctl(loser, "replication", "conflicts", "-reveal"))
-        self.assertIn('kv secret mark "app/db/"', self.ctl(
+        self.assertIn('kv secret write "app/db/"', self.ctl(
             one, "replication", "kv", "add", "-mode=mirrored", "-writer=dc1", "-datacenters=dc2", "app/"))
         self.admin(one).put("app/a", b"1")
         wait_until("replication", lambda: self.admin(two).get("app/a") == b"1")
@@ -271,7 +271,7 @@ class Federation(CredentialsTest):
             self.assertIn(reason, self.ctl(twin, "federation", "join", token, fails=True))
         wide = pathlib.Path(self.directory, "wide.token")
         wide.write_text(used, encoding="utf-16")
-        self.assertIn("UTF-8", self.ctl(twin, "federation", "join", f"@{wide}", fails=True))
+        self.assertIn("already used", self.ctl(twin, "federation", "join", f"@{wide}", fails=True))
         self.assertIn("set -datacenter", self.refused_start(self.node("n"), f"-join-token={used}"))
         self.assertIn("TTL", self.ctl(one, "federation", "token", "-ttl=0s", fails=True))
         self.assertIn("none of the other", self.ctl(one, "federation", "remove", "dc9", fails=True))

@@ -109,16 +109,16 @@ class Commands(EdgeTest):
         before = self.everything()
         for line, text in {
             "edge set ''": "Name",
-            "edge delete ''": "name",
+            "edge delete ''": "NAME is empty",
             "edge set shop -heartbeat=0": "Heartbeat",
             "edge set shop -heartbeat=": "Heartbeat",
             "edge set shop -prefix= -prefix=a/": "Prefixes",
             "edge set shop -meta=k": "KEY=VALUE",
             "edge set shop -meta==v": "Meta",
             "edge token shop -server=": "Servers",
-            "edge show absent": "not defined",
+            "edge show absent": "No edge node",
             "edge token absent": "not defined",
-            "device revoke shop.absent": "not defined",
+            "device revoke shop.absent": "No device",
             "device set shop -type=lamp": "NODE.ID",
             "device set shop.new": "Type",
             "device set absent.a -type=lamp": "create it first",
@@ -146,12 +146,13 @@ class Commands(EdgeTest):
 
     def test_control_characters_are_escaped(self):
         text = "x\x1b[2J\x9b\r\ny"
-        body = json.dumps([{"Key": text, "Status": {"Firmware": text, "Error": text}}], ensure_ascii=False)
-        server = stubs.Web(self, self.dc.node.host, lambda _: (200, body))
+        row = json.dumps({"Key": text, "Status": {"Firmware": text, "Error": text}}, ensure_ascii=False)
+        server = stubs.Web(self, self.dc.node.host, lambda _: (200, row if "a.b" in line else f"[{row}]"))
         for line in (
             "device list",
             "device list -format=json",
             "device show a.b",
+            "device read a.b",
             "edge list",
             "edge conflicts",
         ):

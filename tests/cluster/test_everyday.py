@@ -128,6 +128,7 @@ class Commands(CommandTest):
             self.assertIsNone(waiting.poll())
             self.ctl("kv put k 2")
             self.assertEqual(waiting.wait(DEADLINE), 0)
+        self.ctl("wait leader -token=unknown")
         self.ctl("wait service web")
         self.assertIn("web: 1 (waiting for 2)", self.ctl("wait service -instances=2 -timeout=300ms web", 1))
         self.assertIn("No such instance", self.ctl("wait service -failing -timeout=300ms wbe", 1))

@@ -26,7 +26,7 @@ constexpr size_t kRulesMax = 32, kRuleTextMax = 1024;
 
 constexpr char kProduction[] = R"json({"Rules": [
 {"Name": "owner", "Expression": "Owner != ``",
- "Fix": "Name the team: `konsulctl catalog profile write -owner=TEAM SERVICE`, or the meta key owner."},
+ "Fix": "Set the meta key owner, or run `konsulctl catalog profile write -owner=TEAM SERVICE`."},
 {"Name": "health-check", "When": "Instances != 0", "Expression": "Unchecked == 0",
  "Fix": "Register every instance with an HTTP, TCP, gRPC, database or TTL check of its own."},
 {"Name": "two-nodes", "Expression": "Nodes != 0 and Nodes != 1",
