@@ -85,14 +85,14 @@ it('exports the page without formulas', async () => {
 it('fires in the selected datacenter, and keeps the draft after a failure', async () => {
   mockApi({ 'PUT /v1/event/fire/*': reply(403, 'Permission denied') });
   const { user } = open('?name=other', 'dc2');
-  await user.click(screen.getByText('Fire an event'));
+  await user.click(await screen.findByText('Fire an event'));
   await user.type(screen.getByLabelText('Name'), 'a/b#?');
   await user.type(screen.getByLabelText('Payload (optional)'), 'é');
   await user.type(screen.getByLabelText('Node filter'), 'web.+{Enter}');
   await within(screen.getByRole('dialog')).findByText('Permission denied');
   await user.click(screen.getByText('Cancel'));
   mockApi({ 'PUT /v1/event/fire/*': {} });
-  await user.click(screen.getByText('Fire an event'));
+  await user.click(await screen.findByText('Fire an event'));
   await user.click(screen.getByText('Fire event'));
   await screen.findByText('Fired a/b#?.');
   const { path, query, body } = fired()[1]!;
@@ -108,7 +108,7 @@ it('fires in the selected datacenter, and keeps the draft after a failure', asyn
 
 it('sends nothing until the form is valid, and then the decoded bytes', async () => {
   const { user } = open();
-  await user.click(screen.getByText('Fire an event'));
+  await user.click(await screen.findByText('Fire an event'));
   await user.click(screen.getByText('Base64'));
   await user.type(screen.getByLabelText('Payload (optional)'), '/wAB!');
   await user.type(screen.getByLabelText('Tag filter'), 'v2{Enter}');
