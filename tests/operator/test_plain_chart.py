@@ -102,7 +102,7 @@ class PlainChart(kube.Case):
 
         for section, once, before, after in (
             (plain, {}, {"helm test": ready}, {}),
-            (keys, {"create secret": "already exists"}, {"leave konsul-4": scale_up},
+            (keys, {"create secret": "already exists"}, {"remove konsul-4": scale_up},
              {"helm install": ready, "delete pvc": ready}),
             (secure, {}, {"umask": first_server, "rollout status": update_mounts}, {}),
         ):
