@@ -1,12 +1,19 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 if(NOT CMAKE_CXX_COMPILER AND NOT DEFINED ENV{CXX})
-  find_program(CMAKE_CXX_COMPILER NAMES clang++-19 clang++ g++ REQUIRED)
+  find_program(CMAKE_CXX_COMPILER NAMES clang++-22 g++ REQUIRED)
 endif()
 project(konsul LANGUAGES CXX VERSION 1.0.0)
+if(NOT (CMAKE_CXX_COMPILER_ID STREQUAL Clang AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 22) AND
+   NOT (CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 16))
+  message(FATAL_ERROR "Konsul needs clang 22 or GCC 16, or later, but ${CMAKE_CXX_COMPILER} is "
+                      "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}. Set CXX to a newer compiler, "
+                      "and delete ${CMAKE_BINARY_DIR}.")
+endif()
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
 # -O2 and not CMake's -O3, for the sake of build time.
@@ -35,6 +42,12 @@ endif()
 if(KONSUL_STATIC)
   set(CMAKE_CXX_LINKER_LAUNCHER ${CMAKE_SOURCE_DIR}/cmake/link-static.sh)
   set(CMAKE_SKIP_RPATH ON)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL Clang)
+    # Packages link the distribution's libstdc++ on every architecture, and not one that clang's
+    # configuration file selects. The SBOM and the license texts come from the distribution's packages.
+    add_compile_options(--no-default-config)
+    add_link_options(--no-default-config)
+  endif()
 endif()
 # Every release build is hardened, so the code that is tested is the code that ships.
 if(CMAKE_BUILD_TYPE STREQUAL Release AND NOT KONSUL_SANITIZE)
@@ -55,21 +68,23 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(aarch64|arm)")
   add_compile_options(-fsigned-char -ffp-contract=off)
 endif()
 # The warnings of an untested compiler must not stop a user's build.
-if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(Clang 19|GNU 12)")
+if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(Clang 22|GNU 16)")
   add_compile_options(-Werror)
 endif()
 
 add_compile_options(-Wall -Wextra -Wpedantic -Wno-missing-field-initializers
                     -Wnon-virtual-dtor -Woverloaded-virtual -fno-omit-frame-pointer
                     "-ffile-prefix-map=${CMAKE_SOURCE_DIR}/=")
+# Debian's Abseil includes <ciso646>, which has a #warning.
+add_compile_options(-Wno-cpp)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  # GCC 12 sees phantom overflows in inlined std::string and absl code.
+  # GCC sees phantom overflows in inlined std::string and absl code.
   add_compile_options(-Wno-stringop-overflow -Wno-stringop-overread -Wno-array-bounds
                       -Wno-restrict -Wno-maybe-uninitialized)
   # It takes the files of a batch for headers.
   add_compile_options(-Wno-subobject-linkage)
 else()
-  # Debian's libstdc++ 12 uses in std::stable_sort what it declares deprecated.
+  # Debian's libstdc++ 12, which the ARM builds link, calls its own deprecated functions.
   add_compile_options(-Wno-deprecated-declarations)
 endif()
 if(KONSUL_SANITIZE)

@@ -82,6 +82,7 @@ test-full:
 
 build:
 	@$(PACKAGES) --test
+	@.ci/install-tools python
 	@cmake --preset release -DKONSUL_TESTS=ON -DKONSUL_UI=$(UI) >/dev/null
 	@cmake/build.sh build/release
 
@@ -107,13 +108,14 @@ asan:
 
 mutation:
 	@$(PACKAGES) --test
+	@.ci/install-tools python
 	@cmake --preset dev -DKONSUL_TESTS=ON -DKONSUL_UI=$(UI) >/dev/null
 	@cmake/build.sh build/dev
 	@.ci/install-tools mutation
 	@exec build/tools/bin/mutation-python -u tests/mutation/mutation.py $(ARGS)
 
 format:
-	@git ls-files -z -- '*.h' '*.cc' | xargs -0 clang-format-19 -i
+	@git ls-files -z -- '*.h' '*.cc' | xargs -0 clang-format-22 -i
 
 clean:
 	rm -rf build

@@ -5,7 +5,7 @@
 set -euo pipefail
 
 compiler=("$1")
-for word; do [[ $word != --@(target|sysroot)=* ]] || compiler+=("$word"); done
+for word; do [[ $word != --@(target=*|sysroot=*|no-default-config) ]] || compiler+=("$word"); done
 read -ra private <<<"$(pkg-config --static --libs-only-l re2 cjose jansson libssl)"
 shared="c m dl rt pthread ${KONSUL_SHARED:-}"
 command=() archives=() previous=

@@ -1,5 +1,5 @@
-# The distribution's Python, which sees the distribution's packages.
-find_program(KONSUL_PYTHON python3 HINTS /usr/bin REQUIRED)
+# A Python with the libraries that the tests import; `.ci/install-tools python` makes it.
+set(KONSUL_PYTHON ${CMAKE_SOURCE_DIR}/build/tools/bin/test-python)
 
 # konsul_script_tests(<phase> [SMOKE <name>...]): each test_NAME.py of the current folder becomes the
 # test <phase>.NAME, labelled with the phase of tests/run-all.sh that runs it. A script that skips any

@@ -16,7 +16,7 @@ apt=(apt-get -qq -o APT::Architecture="$1" -o APT::Architectures="$1" -o APT::Sa
   -o Dir::State="$work" -o Dir::State::status=/dev/null -o Dir::Cache="$work" -o Debug::NoLocking=true)
 mapfile -t packages < <(.ci/install-packages --libraries)
 "${apt[@]}" update
-"${apt[@]}" install --download-only --no-install-recommends "libstdc++-$(g++ -dumpversion)-dev" "${packages[@]}"
+"${apt[@]}" install --download-only --no-install-recommends "libstdc++-$(/usr/bin/g++ -dumpversion)-dev" "${packages[@]}"
 
 # With enough of dpkg's database for the SBOM.
 for deb in "$work"/archives/*.deb; do

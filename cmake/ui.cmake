@@ -23,8 +23,8 @@ endif()
 if(NOT npm)
   string(APPEND found " and no npm")
 endif()
-if(NOT node OR NOT npm OR node_version VERSION_LESS 18.19)
-  message(FATAL_ERROR "The web UI needs Node.js 18.19 or later and npm, but found ${found}. Install them, or "
+if(NOT node OR NOT npm OR node_version VERSION_LESS 26)
+  message(FATAL_ERROR "The web UI needs Node.js 26 or later and npm, but found ${found}. Install them, or "
                       "build without the UI: cmake -DKONSUL_UI=OFF, or make UI=OFF.")
 endif()
 

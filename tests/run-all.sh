@@ -315,7 +315,7 @@ for phase in $phases; do
   declare -F "phase_$phase" >/dev/null || { echo "Unknown phase $phase. Phases: $full secrets" >&2; exit 2; }
   [[ " $quick secrets search determinism mutants " == *" $phase "* ]] || needs=--full
 done
-.ci/install-packages $needs || { echo "0 passed, 1 failed, 0 skipped"; exit 1; }
+{ .ci/install-packages $needs && .ci/install-tools python; } || { echo "0 passed, 1 failed, 0 skipped"; exit 1; }
 for phase in $phases; do
   [[ " $alone " != *" $phase "* ]] || wait
   if [[ " $simulated " == *" $phase "* ]]; then queue_phase; else run_phase; fi

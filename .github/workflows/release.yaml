@@ -17,10 +17,14 @@ jobs:
         with: {persist-credentials: false}
       - name: Check that the tag is the version
         run: grep -F "VERSION ${GITHUB_REF_NAME#v})" CMakeLists.txt
+      - uses: mamba-org/setup-micromamba@v2
+        with: {init-shell: none}
       - name: Build the packages
         run: |
-          docker run --rm -v "$PWD:/$COPY" -w "/$COPY" -e "SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)" debian:12 \
-            sh -c 'apt-get update && apt-get install -y make ca-certificates && make dist'
+          docker run --rm -v "$PWD:/$COPY" -w "/$COPY" -e "SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)" \
+            -v "$(command -v micromamba):/usr/local/bin/micromamba:ro" debian:12 \
+            sh -c 'apt-get update && apt-get install -y make ca-certificates &&
+                   .ci/install-tools toolchain && PATH=$PWD/build/tools/bin:$PATH make dist'
       - name: Build the images
         run: |
           sudo apt-get update && sudo apt-get install -y buildah qemu-user-static

@@ -69,7 +69,6 @@ absl::StatusOr<std::optional<gossip::Ports>> ListenForWan(env::Network& network,
 Federation::Federation(api::Node& node, const Options& options, gossip::Driver* lan,
                        std::optional<gossip::Ports> ports)
     : node_(node),
-      options_(options),
       runtime_(federation::Runtime::Of(node)),
       internal_(node,
                 {query::RemoteEndpoint(), ca::FollowEndpoint(), secure::DirectoryEndpoint()}) {

@@ -47,7 +47,6 @@ class Federation {
   http::Response Forward(const std::string& datacenter, const http::Request& request);
 
   api::Node& node_;
-  const Options& options_;
   federation::Runtime& runtime_;
   const net_api::Router internal_;
   std::unique_ptr<wan::Wan> wan_;          // null: there is no WAN port

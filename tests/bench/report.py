@@ -84,7 +84,7 @@ def table(head: list[str], rows: list[list[str]], markdown: bool) -> str:
         return "\n".join([lines[0], "|" + "---|" * len(head), *lines[1:]])
     plain = [[cell.replace("**", "").replace("`", "") for cell in row] for row in (head, *rows)]
     widths = [max(map(len, column)) for column in zip(*plain, strict=True)]
-    return "\n".join("  ".join(map(str.ljust, row, widths)).rstrip() for row in plain)
+    return "\n".join("  ".join(map(str.ljust, row, widths, strict=True)).rstrip() for row in plain)
 
 
 def text_chart(bars: Bars, width: int = 60) -> str:

@@ -223,7 +223,7 @@ def _compiled(name: str) -> str:
     source, binary = pathlib.Path(__file__).with_name(f"{name}.cc"), ROOT / "build/tools" / name
     if not binary.exists() or binary.stat().st_mtime < source.stat().st_mtime:
         binary.parent.mkdir(parents=True, exist_ok=True)
-        subprocess.run([program("c++"), "-std=c++20", "-O2", "-o", binary, source], check=True)
+        subprocess.run([program("c++"), "-std=c++23", "-O2", "-o", binary, source], check=True)
     return str(binary)
 
 

@@ -45,14 +45,14 @@ class Ads:
         self.reader = threading.Thread(target=self._read, daemon=True)
         self.reader.start()
 
-    def subscribe(self, kind: str, *names: str, **fields: Any) -> "Ads":
+    def subscribe(self, kind: str, *names: str, **fields: Any) -> Ads:
         self.names[kind] = list(names)
         if self.delta:
             fields["resource_names_subscribe"] = names
         self._send(kind, node=self.node, **fields)
         return self
 
-    def subscribe_all(self) -> "Ads":
+    def subscribe_all(self) -> Ads:
         for kind in TYPES:
             self.subscribe(kind)
         return self

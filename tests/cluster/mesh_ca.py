@@ -38,7 +38,7 @@ class Proxy:
     leaf: dict[str, Any]
     roots: dict[str, Any]
 
-    def refusal_of(self, peer: "Proxy", hours_ahead: float = 0) -> str:
+    def refusal_of(self, peer: Proxy, hours_ahead: float = 0) -> str:
         """Empty if it accepts the peer's chain."""
         with tempfile.TemporaryDirectory() as directory:
             roots, chain = pathlib.Path(directory, "roots"), pathlib.Path(directory, "chain")

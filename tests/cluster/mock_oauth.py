@@ -22,7 +22,7 @@ def query_of(url: str) -> dict[str, str]:
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
-    server: "Provider"
+    server: Provider
 
     def do_GET(self) -> None:
         body = self.rfile.read(int(self.headers.get("Content-Length", 0))).decode()

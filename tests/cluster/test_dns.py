@@ -7,17 +7,14 @@ import socket
 import subprocess
 import unittest
 
-from harness import ClusterTest, wait_until
+import dns.exception
+import dns.flags
+import dns.message
+import dns.query
+import dns.rcode
+import dns.rdatatype
 
-try:
-    import dns.exception
-    import dns.flags
-    import dns.message
-    import dns.query
-    import dns.rcode
-    import dns.rdatatype
-except ImportError:
-    dns = None
+from harness import ClusterTest, wait_until
 
 PORT = 8600
 
@@ -32,7 +29,6 @@ def ask(server, name, kind="A", tcp=False, edns=False, timeout=5.0, port=PORT):
     return dns.rcode.to_text(message.rcode()), sorted(answers), message
 
 
-@unittest.skipUnless(dns, "there is no dnspython")
 class Dns(ClusterTest):
     def register(self, agent, port, **more):
         body = {"Name": "web", "ID": f"web{port}", "Port": port,

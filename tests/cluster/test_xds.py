@@ -60,14 +60,14 @@ class Xds(AclTest):
                                      "Sources": [{"Name": source, "Action": "allow"}]})
 
     def connect(self, delta: bool = True, token: str | None = None, channel: Any = None,
-                **node: Any) -> "Ads":
+                **node: Any) -> Ads:
         channel = channel or grpc.insecure_channel(f"{self.node.host}:{PORT}")
         ads = Ads(channel, {"id": PROXY, **node}, delta, self.token["SecretID"] if token is None else token)
         self.addCleanup(channel.close)
         self.addCleanup(ads.close)
         return ads
 
-    def wait_for(self, ads: "Ads", kind: str, text: str) -> None:
+    def wait_for(self, ads: Ads, kind: str, text: str) -> None:
         wait_until(f"{text} in {kind}", lambda: text in str(ads.have[kind]) or ads.call.done())
         self.assertIn(text, str(ads.have[kind]), ads.call.done() and ads.end())
 
@@ -77,7 +77,7 @@ class Xds(AclTest):
             return [found] * (tuple(each["Status"] for each in found) == statuses)
         return wait_until(f"streams that are {statuses}", streams)[0]
 
-    def synced(self, delta: bool = True) -> "Ads":
+    def synced(self, delta: bool = True) -> Ads:
         ads = self.connect(delta).subscribe_all()
         for kind, text in (("SDS", "PRIVATE KEY"), ("EDS", "192.0.2.1"), ("LDS", "public_listener")):
             self.wait_for(ads, kind, text)

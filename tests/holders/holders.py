@@ -89,7 +89,7 @@ class HolderTest(ClusterTest):
         for holder in holders:
             wait_until(f"{holder.name} to act", lambda one=holder: one.is_ready() and one.is_acting(), 120)
         standbys = [launch(kind, node, number) for kind, number, _, node in plan]
-        self.contests = list(map(Contest, holders, standbys))
+        self.contests = list(map(Contest, holders, standbys, strict=True))
         for holder, standby in self.contests:
             standby.prepare(holder)
         for _, standby in self.contests:

@@ -68,7 +68,7 @@ class Symbols(unittest.TestCase):
         with tempfile.TemporaryDirectory() as directory:
             with open(os.path.join(directory, "planted.cc"), "w") as file:
                 file.write(source)
-            subprocess.run([CXX, "-std=c++20", "-O1", "-c", "planted.cc", "-o", "planted.o"],
+            subprocess.run([CXX, "-std=c++23", "-O1", "-c", "planted.cc", "-o", "planted.o"],
                            cwd=directory, check=True)
             subprocess.run(["ar", "rc", "libplanted.a", "planted.o"], cwd=directory, check=True)
             return check_symbols.check_library(os.path.join(directory, "libplanted.a"), "planted")

@@ -37,7 +37,7 @@ def passes(*command):
 def finds_planted(build, command):
     """A plugin that hid our own code from the checks would let every file pass."""
     planted = shutil.copyfile(HERE / "planted.txt", build / "linted/planted.h")
-    done = subprocess.run([*command, planted, "--", "-xc++", "-std=c++20"],
+    done = subprocess.run([*command, planted, "--", "-xc++", "-std=c++23"],
                           capture_output=True, text=True, check=False)
     listed = subprocess.check_output([*command, "--list-checks"], text=True)
     missed = [check for check in listed.split(":")[1].split() if f"[{check}," not in done.stdout]
@@ -48,7 +48,7 @@ def finds_planted(build, command):
 
 def clang_tidy(build, sources, headers):
     """Yields a job for each source, and for each header that none of them includes."""
-    command = [shutil.which("clang-tidy-19") or "clang-tidy", "--quiet",
+    command = ["clang-tidy-22", "--quiet",
                f"--config-file={HERE}/clang-tidy.yaml", "--extra-arg=-w"]
     units = units_of(build, ROOT)
     included = {name: re.findall(r'#include "(.*)"', (ROOT / name).read_text())
@@ -68,7 +68,7 @@ def clang_tidy(build, sources, headers):
     def lint(names, file):
         paths = [*(path for name in names for path in inputs(name)), HERE / "clang-tidy.yaml",
                  ROOT / PLUGIN_SOURCE, units[names[0]].output if names[0] in units else file]
-        flags = ["--", "-std=c++20", f"-isystem{PLUGIN.parent}/include"] if names == [PLUGIN_SOURCE] else []
+        flags = ["--", "-std=c++23", f"-isystem{PLUGIN.parent}/include"] if names == [PLUGIN_SOURCE] else []
         stamp = build / "linted" / hashlib.sha256(b"".join(p.read_bytes() for p in paths)).hexdigest()
         if not stamp.exists() and passes(*command, f"-p={build}/linted", file,
                                          f"--header-filter={'|'.join(headers + names)}", *flags):

@@ -26,7 +26,7 @@ class Result:
     seconds: float = 0
 
     @staticmethod
-    def of(site: Site) -> "Result":
+    def of(site: Site) -> Result:
         return Result(site.id, site.area, f"{site.path}:{site.line}", site.kind,
                       " ".join(site.original.split()), " ".join(site.replacement.split()))
 

@@ -96,7 +96,8 @@ def command_of(step: Step, program: pathlib.Path, root: pathlib.Path) -> list[st
     if step.stage == "process":
         # A network with only loopback: a mutated agent reaches nothing but its test.
         return ["unshare", "-n" if os.getuid() == 0 else "-rn", "sh", "-c", 'ip link set lo up && exec "$@"',
-                "-", "/usr/bin/python3", str(root / step.arguments[0]), *step.arguments[1:]]
+                "-", str(root / "build/tools/bin/test-python"), str(root / step.arguments[0]),
+                *step.arguments[1:]]
     extra = ["--json", "--bundle="] if step.arguments[0] == "run" else []
     return [str(program), *step.arguments, *extra]
 

@@ -28,7 +28,7 @@ TIMEOUT = 240
 class Baseline:
     step: Step
     seconds: float
-    counts: "array.array[int]"  # by the number of the site
+    counts: array.array[int]  # by the number of the site
 
 
 class Survey:

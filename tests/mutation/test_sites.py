@@ -56,7 +56,7 @@ class Sites(unittest.TestCase):
         with tempfile.TemporaryDirectory() as folder:
             counters = pathlib.Path(folder, "counters")
             counters.write_bytes(bytes(4 * len(found)))
-            subprocess.run(["g++", "-std=c++20", f"-include{HERE}/reach.h", "-xc++", "-", f"-o{folder}/a"],
+            subprocess.run(["g++", "-std=c++23", f"-include{HERE}/reach.h", "-xc++", "-", f"-o{folder}/a"],
                            input=sites.with_counters(source, list(enumerate(found))), check=True)
             done = subprocess.run([f"{folder}/a"], env={"KONSUL_REACH": str(counters)}, check=False)
             counts = counters.read_bytes()[::4]

@@ -1,8 +1,8 @@
 """The image of cmd/packages/container, made and run without a registry and without a daemon.
 
-Debian's image is made of Debian's packages (mmdebstrap). Both stages of the recipe are built and run by
-buildah in a chroot, with this machine's compiler cache. Skipped without these two, or when not root; it
-takes minutes and some gigabytes.
+Debian's image is made of Debian's packages (mmdebstrap), and micromamba's of this machine's copy. Both stages
+of the recipe are built and run by buildah in a chroot, with this machine's compiler cache. Skipped without
+these tools, or when not root; it takes minutes and some gigabytes.
 """
 
 import json
@@ -73,13 +73,18 @@ def test(directory):
     buildah("commit", "--rm", container, "docker.io/library/debian:12-slim")
 
     buildah("tag", "docker.io/library/debian:12-slim", "docker.io/library/debian:12")
+    container = buildah("from", "scratch")
+    buildah("copy", container, shutil.which("micromamba"), "/bin/micromamba")
+    buildah("commit", "--rm", container, "docker.io/mambaorg/micromamba:2")
     check_release_image_is_reproducible(directory)
     cache = run("ccache", "--get-config", "cache_dir").strip()
     mounts = ["-v", f"{cache}:/root/.cache/ccache"]
-    # Behind a TLS proxy, npm in the build stage needs the CAs that this machine's npm trusts.
+    # Behind a TLS proxy, npm and micromamba in the build stage need the CAs that this machine's npm trusts.
     if authorities := os.environ.get("NODE_EXTRA_CA_CERTS"):
         pathlib.Path(directory, "npmrc").write_text("cafile=/npm-ca.pem\n")
-        mounts += ["-v", f"{authorities}:/npm-ca.pem:ro", "-v", f"{directory}/npmrc:/root/.npmrc:ro"]
+        pathlib.Path(directory, "condarc").write_text("ssl_verify: /npm-ca.pem\n")
+        mounts += ["-v", f"{authorities}:/npm-ca.pem:ro", "-v", f"{directory}/npmrc:/root/.npmrc:ro",
+                   "-v", f"{directory}/condarc:/root/.condarc:ro"]
     buildah("build", "--isolation", "chroot", "--pull-never", *mounts, "-f", RECIPE, "-t", "konsul", ROOT)
 
     container = buildah("from", "--pull-never", "konsul")
@@ -105,8 +110,9 @@ def test(directory):
 
 
 def main():
-    if os.getuid() != 0 or not shutil.which("buildah") or not (BASE or shutil.which("mmdebstrap")):
-        print("skipped: needs root, buildah and mmdebstrap")
+    has_tools = shutil.which("buildah") and shutil.which("micromamba") and (BASE or shutil.which("mmdebstrap"))
+    if os.getuid() != 0 or not has_tools:
+        print("skipped: needs root, buildah, micromamba and mmdebstrap")
         sys.exit(SKIPPED)
     with tempfile.TemporaryDirectory() as directory:
         test(directory)

@@ -91,7 +91,7 @@ class Tables final : public state::TableStore {
 
   class Replacement final : public state::Replacement {
    public:
-    explicit Replacement(Tables& store) : store_(store), next_(std::make_unique<Tables>()) {}
+    explicit Replacement(Tables& store) : store_(store), next_(std::make_shared<Tables>()) {}
     absl::Status Add(absl::Span<const Row> rows) override {
       for (const Row& row : rows) next_->Edit(row.table)[row.key] = row.value;
       return absl::OkStatus();
@@ -103,7 +103,7 @@ class Tables final : public state::TableStore {
 
    private:
     Tables& store_;
-    const std::unique_ptr<Tables> next_;
+    const std::shared_ptr<Tables> next_;
   };
 
   std::shared_ptr<Moment> now_ = Empty();
