@@ -45,8 +45,9 @@ def method(owner: str, node: ast.FunctionDef | ast.AsyncFunctionDef) -> str:
 
 
 def wrapper(node: ast.ClassDef) -> str:
-    text = f"class {blocking(node.name)}({', '.join(['Wrapper', *map(ast.unparse, node.bases)])}):\n"
-    text += docstring(node, " " * 4) + f"    _inner: {node.name}{'[T]' if node.bases else ''}\n"
+    parameters = "[T]" if node.type_params else ""
+    text = f"class {blocking(node.name)}{parameters}(Wrapper):\n"
+    text += docstring(node, " " * 4) + f"    _inner: {node.name}{parameters}\n"
     for each in node.body:
         if isinstance(each, ast.FunctionDef | ast.AsyncFunctionDef) and (
                 not each.name.startswith("_") or each.name in SPECIAL

@@ -91,7 +91,7 @@ class PythonSdkTest(unittest.TestCase):
     def test_types_of_the_installed_package(self):
         (self.home / "misuse.py").write_text(MISUSE)
         output = self.call(TOOLS, "-m", "mypy", "--strict", "--python-executable", self.python,
-                           "--python-version", "3.10", "examples", "misuse.py", status=1)
+                           "examples", "misuse.py", status=1)
         self.assertEqual(set(re.findall(r"^(\S+): error", output, re.MULTILINE)),
                          {f"misuse.py:{line}" for line in range(5, 11)}, output)
 

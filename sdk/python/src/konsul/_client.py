@@ -2,8 +2,7 @@
 
 import math
 from collections.abc import Collection, Sequence
-
-from typing_extensions import Self
+from typing import Self
 
 from . import types
 from ._catalog import AsyncAgent, AsyncCatalog, AsyncHealth, AsyncSessions

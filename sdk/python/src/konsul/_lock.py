@@ -6,8 +6,7 @@ import math
 from collections.abc import Sequence
 from dataclasses import replace
 from time import monotonic
-
-from typing_extensions import Self
+from typing import Self
 
 from ._core import Core
 from ._entries import KVEntry, KVOp, as_bytes, kv_path, one_entry, read_key

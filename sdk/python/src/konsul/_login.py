@@ -4,7 +4,6 @@ import asyncio
 import inspect
 import logging
 import math
-import re
 from datetime import datetime
 from time import monotonic
 from typing import TYPE_CHECKING
@@ -21,15 +20,8 @@ if TYPE_CHECKING:
 log = logging.getLogger("konsul")
 
 
-def timestamp(text: str) -> float:
-    # Python 3.10 parses neither nanoseconds nor "Z".
-    fraction = re.search(r"\.\d+", text)
-    whole = datetime.fromisoformat(re.sub(r"\.\d+", "", text).replace("Z", "+00:00"))
-    return whole.timestamp() + (float(fraction[0]) if fraction else 0)
-
-
 class LoginToken:
-    def __init__(self, core: "Core", options: Login) -> None:
+    def __init__(self, core: Core, options: Login) -> None:
         self._core = core
         self._options = options
         self.task: asyncio.Task[Exception | None] | None = None
@@ -83,7 +75,8 @@ class LoginToken:
         token: AclToken = response.json()
         lifetime = math.inf
         if token.get("ExpirationTime"):
-            lifetime = timestamp(token["ExpirationTime"]) - timestamp(token["CreateTime"])
+            created = datetime.fromisoformat(token["CreateTime"])
+            lifetime = (datetime.fromisoformat(token["ExpirationTime"]) - created).total_seconds()
         self.secret = token["SecretID"]
         self.renew_at = response.started + lifetime * 2 / 3
         self._expires = response.started + lifetime

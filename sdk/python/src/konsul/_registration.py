@@ -6,9 +6,7 @@ import logging
 import math
 from dataclasses import replace
 from time import monotonic
-from typing import Any
-
-from typing_extensions import Self
+from typing import Any, Self
 
 from . import types
 from ._core import Backoff, Core

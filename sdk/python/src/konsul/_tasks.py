@@ -1,15 +1,13 @@
-"""Structured concurrency on Python 3.10, whose asyncio has neither task groups nor a reliable timeout."""
+"""Races and cancellation that, unlike a task group, do not rely on one cancellation being enough."""
 
 import asyncio
 from collections.abc import Coroutine, Iterable, Sequence
-from typing import Any, TypeVar
+from typing import Any
 
 from ._errors import Closed
 
-T = TypeVar("T")
 
-
-async def cancel(tasks: Sequence["asyncio.Task[Any]"]) -> None:
+async def cancel(tasks: Sequence[asyncio.Task[Any]]) -> None:
     """Cancels the tasks and waits until they have ended, even if the caller is cancelled meanwhile."""
     cancelled = None
     # Repeats, because the HTTP library can swallow a cancellation that arrives while it connects.
@@ -25,8 +23,8 @@ async def cancel(tasks: Sequence["asyncio.Task[Any]"]) -> None:
         raise cancelled
 
 
-async def race(*work: Coroutine[Any, Any, T], until: Iterable[asyncio.Event] = (),
-               timeout: float | None = None) -> T:
+async def race[T](*work: Coroutine[Any, Any, T], until: Iterable[asyncio.Event] = (),
+                  timeout: float | None = None) -> T:
     """Returns the first result of `work` and cancels the rest.
 
     Raises Closed if an event of `until` is set first, and TimeoutError after `timeout`.

@@ -11,7 +11,6 @@ from collections.abc import Coroutine
 from typing import Any, cast
 
 from ._errors import Closed
-from ._tasks import T
 
 
 class LoopThread:
@@ -22,7 +21,7 @@ class LoopThread:
         self._pid = 0
         self._stopped = False
 
-    def run(self, work: Coroutine[Any, Any, T]) -> T:
+    def run[T](self, work: Coroutine[Any, Any, T]) -> T:
         """Waits for `work`. An exception in the caller, such as KeyboardInterrupt, cancels it."""
         if self._pid not in (0, os.getpid()):
             work.close()
@@ -74,7 +73,7 @@ def serve(loop: asyncio.AbstractEventLoop) -> None:
     loop.close()
 
 
-def finish(work: Coroutine[Any, Any, T]) -> T:
+def finish[T](work: Coroutine[Any, Any, T]) -> T:
     """Runs a method of a closed client. It needs no loop, because it returns or raises immediately."""
     try:
         work.send(None)

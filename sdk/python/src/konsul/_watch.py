@@ -5,14 +5,12 @@ import logging
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from time import monotonic
-from typing import Generic
-
-from typing_extensions import Self
+from typing import Self
 
 from ._core import Backoff, Core
 from ._errors import Closed, Unavailable
 from ._http import Params, Request, Response, duration
-from ._tasks import T, race
+from ._tasks import race
 
 log = logging.getLogger("konsul")
 
@@ -20,7 +18,7 @@ MIN_INTERVAL = 0.1
 
 
 @dataclass(frozen=True)
-class Event(Generic[T]):
+class Event[T]:
     """A state of the watched data."""
 
     value: T
@@ -30,7 +28,7 @@ class Event(Generic[T]):
     """The cluster's index went backwards, as after it was rebuilt."""
 
 
-class AsyncWatch(Generic[T]):
+class AsyncWatch[T]:
     """Iterates over the states of a key, prefix or service, for one consumer. Rapid changes may be merged.
 
     It retries failures without limit, which `error` and the `on_error` option report, and raises permanent

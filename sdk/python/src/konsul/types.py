@@ -2,11 +2,7 @@
 # ruff: noqa: E501
 """The JSON objects of the HTTP API, as typed dictionaries."""
 
-from __future__ import annotations
-
-from typing import Any, Literal, TypeAlias, TypedDict
-
-from typing_extensions import NotRequired
+from typing import Any, Literal, NotRequired, TypedDict
 
 
 class PeeringStreamStatus(TypedDict):
@@ -119,13 +115,13 @@ class Intention(TypedDict):
     ModifyIndex: NotRequired[int]
 
 
-Unsigned: TypeAlias = int
+type Unsigned = int
 
 
-NodeId: TypeAlias = str
+type NodeId = str
 
 
-NodeUuid: TypeAlias = str
+type NodeUuid = str
 """Node ID as a UUID. Requests also accept the 16-digit short form."""
 
 
@@ -171,14 +167,14 @@ class Success(TypedDict):
     Success: bool
 
 
-Duration: TypeAlias = str | int
+type Duration = str | int
 """A string such as "10s" or "1m30s", or nanoseconds."""
 
 
-Names: TypeAlias = list[str] | None
+type Names = list[str] | None
 
 
-Texts: TypeAlias = dict[str, Any] | None
+type Texts = dict[str, Any] | None
 
 
 class AclPermission(TypedDict):
