@@ -49,7 +49,7 @@ class Brokers(DatabaseTest):
     def opensearch(self, host):
         Program(self, *self.java(
             "opensearch", f"{HERE}/java/Search.java", f"path.home={self.home(host)}", f"node.name={host}",
-            f"cluster.initial_master_nodes={self.hosts[0]}", f"discovery.seed_hosts={self.hosts[0]}",
+            f"cluster.initial_cluster_manager_nodes={self.hosts[0]}", f"discovery.seed_hosts={self.hosts[0]}",
             f"network.host={host}", "http.type=netty4", "transport.type=netty4",
             "cluster.routing.allocation.disk.threshold_enabled=false")).listening(host, 9200)
 

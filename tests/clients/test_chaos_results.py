@@ -8,7 +8,7 @@ import subprocess
 import sys
 import unittest
 
-from clients import HERE, PACKAGES, PYTHON, ClientTest
+from clients import HERE, PACKAGES, ClientTest
 
 # isort: split
 from chaos_support import BLACKOUT, KILL_LEADER, SERVERS, ChaosTest
@@ -123,7 +123,7 @@ class Formats(ChaosTest, ClientTest):
     def test_junitparser(self):
         target = os.path.join(PACKAGES, "junitparser")
         self.fetch(f"{target}/junitparser/__init__.py",
-                   [PYTHON, "-m", "pip", "install", "-q", "--target", target, "junitparser==5.0.3"])
+                   [sys.executable, "-m", "pip", "install", "-q", "--target", target, "junitparser==5.0.3"])
         sys.path.append(target)
         import junitparser
         suite, = junitparser.JUnitXml.fromfile(str(self.path(self.result, "junit.xml")))

@@ -11,7 +11,7 @@ from clients import PACKAGES, ClientTest
 from harness import BIN
 from secured import Authority
 
-MODULE = "github.com/hashicorp/consul/api@v1.34.5"
+MODULE = "github.com/hashicorp/consul/api@v1.35.0"
 TESTS = ("ACL|Agent|AuthMethod|Catalog|Client|ConfigEntr|Connect|Coordinate|DiscoveryChain|Event|Headers|"
          "Health|KV|Lock|Operator|Options|Peering|PreparedQuery|Semaphore|Session|"
          "Snapshot|Status|Token|Txn|Unix")

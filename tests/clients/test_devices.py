@@ -38,7 +38,8 @@ class Device:
 
     def __init__(self, test, user=None, password=None, tls=None):
         self.codes, self.messages, self.closed = queue.Queue(), queue.Queue(), threading.Event()
-        client = self.client = mqtt.Client(protocol=mqtt.MQTTv5, reconnect_on_failure=False)
+        client = self.client = mqtt.Client(mqtt.CallbackAPIVersion.VERSION2, protocol=mqtt.MQTTv5,
+                                           reconnect_on_failure=False)
         client.on_connect = lambda *args: self.codes.put(args[3].value)
         client.on_subscribe = lambda *args: self.codes.put(args[3][0].value)
         client.on_message = lambda *args: self.messages.put((args[2].topic, args[2].payload))

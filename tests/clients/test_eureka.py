@@ -4,9 +4,10 @@ import json
 import os
 import shutil
 import subprocess
+import sys
 import unittest
 
-from clients import HERE, PACKAGES, PYTHON, ClientTest
+from clients import HERE, PACKAGES, ClientTest
 from harness import wait_until
 
 # As eureka/Follow.java.
@@ -90,13 +91,13 @@ class Eureka(ClientTest):
     def test_python(self):
         packages = os.path.join(PACKAGES, "eureka")
         self.fetch(f"{packages}/py_eureka_client", [
-            PYTHON, "-m", "pip", "install", "--quiet", "--target", packages, "py-eureka-client"])
-        self.check([PYTHON, "-c", PROGRAM], PYTHONPATH=packages)
+            sys.executable, "-m", "pip", "install", "--quiet", "--target", packages, "py-eureka-client"])
+        self.check([sys.executable, "-c", PROGRAM], PYTHONPATH=packages)
 
     @unittest.skipUnless(shutil.which("mvn") and shutil.which("java"), "there is no Maven, or no Java")
     def test_java(self):
         packages = os.path.join(PACKAGES, "eureka-java")
-        self.fetch(f"{packages}/eureka-client-1.10.18.jar", [
+        self.fetch(f"{packages}/eureka-client-2.0.6.jar", [
             "mvn", "-q", "-B", "-f", f"{HERE}/eureka", "dependency:copy-dependencies", f"-DoutputDirectory={packages}"])
         self.check(["java", "-Xmx200m", "-cp", f"{packages}/*", f"{HERE}/eureka/Follow.java"],
                    statuses=("DOWN", "UP", "OUT_OF_SERVICE", "UP"))

@@ -19,7 +19,7 @@ class GraphQL(ClientTest):
         os.makedirs(HOME, exist_ok=True)
         self.fetch(os.path.join(HOME, "node_modules", "graphql-ws", "package.json"),
                    ["npm", "install", "--silent", "--no-fund", "--no-audit", "--prefix", HOME,
-                    "graphql@16.11.0", "graphql-ws@6.0.6", "graphql-http@1.22.4", "ws@8.18.0"])
+                    "graphql@17.2.0", "graphql-ws@6.5.0", "graphql-http@1.23.3", "ws@8.23.4"])
         shutil.copytree(os.path.join(HERE, "graphql"), HOME, dirs_exist_ok=True)
         server = self.single("-raft-multiplier=1")
         code, output = self.client(["node", os.path.join(HOME, name), server.http_address()])

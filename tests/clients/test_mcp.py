@@ -24,7 +24,7 @@ class Mcp(ClientTest):
         home.mkdir(parents=True, exist_ok=True)
         tsc = home / "node_modules/.bin/tsc"
         self.fetch(tsc, ["npm", "install", "--silent", "--no-audit", "--prefix", str(home),
-                         "@modelcontextprotocol/client@2.6.0", "typescript@5.9.3", "@types/node@18.19.130"])
+                         "@modelcontextprotocol/client@2.6.0", "typescript@7.1.2", "@types/node@26.6.13"])
         source = shutil.copy(f"{HERE}/assistants/mcp-client.mts", home)
         subprocess.check_call([tsc, "--strict", "--skipLibCheck", "--module", "nodenext", source], cwd=home)
         self.sessions("node", f"{home}/mcp-client.mjs")

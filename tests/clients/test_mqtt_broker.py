@@ -1,17 +1,18 @@
 """konsul-edge's broker: unmodified clients, crashes, back-pressure and limits."""
 
 import os
+import sys
 import time
 import unittest
 
-from clients import PACKAGES, PYTHON
+from clients import PACKAGES
 from harness import wait_until
 from mqtt_support import PORT, MqttTest, Peer
 
 # Each takes a host, a port and a version, and prints a message of each QoS that it sent to itself.
 PAHO = """
 import queue, sys, paho.mqtt.client as mqtt
-client, seen = mqtt.Client(protocol=int(sys.argv[3])), queue.Queue()
+client, seen = mqtt.Client(mqtt.CallbackAPIVersion.VERSION2, protocol=int(sys.argv[3])), queue.Queue()
 client.on_connect = lambda *_: seen.put(client.subscribe("paho", 2))
 client.on_message = lambda _, __, message: seen.put(f"{message.qos} {message.payload.decode()}")
 client.connect(sys.argv[1], int(sys.argv[2]))
@@ -65,10 +66,10 @@ class EdgeBroker(MqttTest):
     def test_clients(self):
         home = os.path.join(PACKAGES, "npm-mqtt")
         os.makedirs(home, exist_ok=True)
-        install = ["npm", "install", "--no-audit", "--ignore-scripts", "--prefix", home, "mqtt@5.10.1"]
+        install = ["npm", "install", "--no-audit", "--ignore-scripts", "--prefix", home, "mqtt@5.18.1"]
         self.fetch(f"{home}/node_modules/mqtt/package.json", install)
         edge = self.edge()
-        for command in ([PYTHON, "-c", PAHO], ["node", "-e", NPM], ["bash", "-ec", MOSQUITTO]):
+        for command in ([sys.executable, "-c", PAHO], ["node", "-e", NPM], ["bash", "-ec", MOSQUITTO]):
             for version in "45":
                 with self.subTest(command[0], version=version):
                     result = self.client([*command, edge.host, str(PORT), version], timeout=60, cwd=home)

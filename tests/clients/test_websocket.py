@@ -12,7 +12,7 @@ class NpmWs(ClientTest):
         home = os.path.join(PACKAGES, "npm-ws")
         os.makedirs(home, exist_ok=True)
         self.fetch(os.path.join(home, "node_modules", "ws", "package.json"),
-                   ["npm", "install", "--silent", "--no-fund", "--no-audit", "--prefix", home, "ws@8.18.0"])
+                   ["npm", "install", "--silent", "--no-fund", "--no-audit", "--prefix", home, "ws@8.23.4"])
         shutil.copy(os.path.join(HERE, "websocket_session.js"), home)
         code, output = self.client(
             ["node", os.path.join(home, "websocket_session.js"), self.single().http_address()], timeout=60)

@@ -15,8 +15,8 @@ from declared import Json, resource
 EXAMPLES = kube.MODULE / "examples"
 SHOP = EXAMPLES / "konsul/shop.yaml"
 UPSTREAM_CRDS = {
-    "github.com/argoproj/argo-cd/v3@v3.1.9": "manifests/crds/application-crd.yaml",
-    "github.com/fluxcd/kustomize-controller@v1.7.3": "config/crd/bases",
+    "github.com/argoproj/argo-cd/v3@v3.6.7": "manifests/crds/application-crd.yaml",
+    "github.com/fluxcd/kustomize-controller@v1.10.3": "config/crd/bases",
 }
 HEALTHY = ["Current", "Healthy"]
 PROGRESSING = ["InProgress", "Progressing"]

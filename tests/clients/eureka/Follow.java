@@ -7,6 +7,7 @@ import com.netflix.config.ConfigurationManager;
 import com.netflix.discovery.DefaultEurekaClientConfig;
 import com.netflix.discovery.DiscoveryClient;
 import com.netflix.discovery.shared.Application;
+import com.netflix.discovery.shared.transport.jersey3.Jersey3TransportClientFactories;
 import java.util.Map;
 import java.util.TreeSet;
 
@@ -20,7 +21,8 @@ public class Follow {
     var settings = new MyDataCenterInstanceConfig();
     var self = new ApplicationInfoManager(settings, new EurekaConfigBasedInstanceInfoProvider(settings).get());
     self.setInstanceStatus(InstanceInfo.InstanceStatus.UP);
-    var client = new DiscoveryClient(self, new DefaultEurekaClientConfig());
+    var client = new DiscoveryClient(self, new DefaultEurekaClientConfig(),
+                                     Jersey3TransportClientFactories.getInstance());
     // Each line of input is a new status.
     new Thread(() -> new java.util.Scanner(System.in).forEachRemaining(
         status -> self.setInstanceStatus(InstanceInfo.InstanceStatus.valueOf(status)))).start();

@@ -1,8 +1,10 @@
 // Runs one OpenSearch node with the settings given as NAME=VALUE.
 import java.util.List;
+import org.opensearch.Version;
 import org.opensearch.common.settings.Settings;
 import org.opensearch.env.Environment;
 import org.opensearch.node.Node;
+import org.opensearch.plugins.PluginInfo;
 import org.opensearch.transport.Netty4Plugin;
 
 public class Search {
@@ -12,7 +14,9 @@ public class Search {
       String[] parts = each.split("=", 2);
       settings.put(parts[0], parts[1]);
     }
-    new Node(new Environment(settings.build(), null), List.of(Netty4Plugin.class), true) {}.start();
+    var netty = new PluginInfo("netty", "", "1", Version.CURRENT, "25", Netty4Plugin.class.getName(), null,
+                               List.of(), false);
+    new Node(new Environment(settings.build(), null), List.of(netty), true) {}.start();
     Thread.currentThread().join();
   }
 }

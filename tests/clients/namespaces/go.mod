@@ -1,3 +1,3 @@
 module konsul.io/tests/namespaces
 
-go 1.19
+go 1.27.0

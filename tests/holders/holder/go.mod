@@ -1,10 +1,10 @@
 module konsul.io/tests/holder
 
-go 1.26.7
+go 1.27.0
 
 require (
-	github.com/hashicorp/consul/api v1.34.5
-	golang.org/x/sys v0.48.0
+	github.com/hashicorp/consul/api v1.35.0
+	golang.org/x/sys v0.51.0
 )
 
 require (

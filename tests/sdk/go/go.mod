@@ -1,6 +1,6 @@
 module konsul.io/tests/sdk
 
-go 1.24
+go 1.27.0
 
 require konsul.io/sdk/go v0.0.0
 
