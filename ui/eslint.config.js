@@ -1,11 +1,12 @@
 import js from '@eslint/js';
 import hooks from 'eslint-plugin-react-hooks';
+import { defineConfig } from 'eslint/config';
 import ts from 'typescript-eslint';
 
 const MARKUP_SINKS =
   '/^(dangerouslySetInnerHTML|innerHTML|outerHTML|insertAdjacentHTML|setHTMLUnsafe|createContextualFragment|srcdoc)$/';
 
-export default ts.config(
+export default defineConfig(
   { ignores: ['dist', 'coverage', '.cache', 'test-results', 'playwright-report'] },
   js.configs.recommended,
   ts.configs.recommended,

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { defineConfig, type Plugin } from 'vite';
-import { openapi } from './src/pages/api/openapi-plugin';
+import { openapi } from './src/pages/api/openapi-plugin.ts';
 
 // The policy that the agent sends with the UI.
 const CSP =

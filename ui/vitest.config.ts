@@ -1,5 +1,6 @@
+import { createRequire } from 'node:module';
 import { defineConfig } from 'vitest/config';
-import { openapi } from './src/pages/api/openapi-plugin';
+import { openapi } from './src/pages/api/openapi-plugin.ts';
 
 export default defineConfig({
   cacheDir: '.cache/vite',
@@ -11,14 +12,9 @@ export default defineConfig({
     setupFiles: ['src/test/setup.ts'],
     pool: 'threads',
     maxWorkers: 2,
-    minWorkers: 1,
     testTimeout: 30_000,
-    // Unbundled, the icon library costs every test file more than 1,500 imports.
-    deps: {
-      optimizer: {
-        web: { enabled: true, include: ['lucide-preact'], exclude: ['preact', 'preact/hooks'] },
-      },
-    },
+    // As ES modules, the icon library costs every test file more than 1,500 imports.
+    alias: { 'lucide-preact': createRequire(import.meta.url).resolve('lucide-preact') },
     coverage: {
       include: ['src/**/*.{ts,tsx}'],
       exclude: ['src/**/*.test.*', 'src/**/test/**'],

@@ -45,7 +45,7 @@ type Props<Tag extends 'input' | 'textarea' | 'select', Extra> = FieldProps &
     'value' | 'onChange' | 'label' | 'ref'
   >;
 
-export function TextField(props: Props<'input', { mono?: boolean }>) {
+export function TextField(props: Props<'input', { mono?: boolean; list?: string }>) {
   const { label, hideLabel, hint, error, mono, onChange, ...rest } = props;
   return (
     <Field {...{ label, hideLabel, hint, error }}>
@@ -124,7 +124,7 @@ export function Select(props: Props<'select', { options: readonly (Option | stri
         <select
           class="input"
           {...control}
-          {...rest}
+          {...(rest as JSX.IntrinsicElements['select'])}
           onChange={({ currentTarget }) => {
             const chosen = currentTarget.value;
             currentTarget.value = props.value; // The owner may refuse the change.
@@ -183,7 +183,7 @@ interface SearchProps {
 /** Reports changes after a pause in typing, or on Enter. The `/` key focuses it. */
 export function SearchInput({ label, value, onChange, placeholder = label }: SearchProps) {
   const [text, setText] = useState(value);
-  const timer = useRef<ReturnType<typeof setTimeout>>();
+  const timer = useRef<ReturnType<typeof setTimeout>>(undefined);
   const latest = useRef(onChange);
   latest.current = onChange;
   useLayoutEffect(() => {

@@ -46,7 +46,7 @@ function locate(doc: Text, { message, severity = 'error', ...at }: Diagnostic) {
 export default function Editor(props: EditorProps) {
   const { label, value, language = 'text', diagnostics, readOnly = false, placeholder } = props;
   const host = useRef<HTMLDivElement>(null);
-  const view = useRef<EditorView>();
+  const view = useRef<EditorView>(undefined);
   const latest = useRef(props);
   latest.current = props;
 

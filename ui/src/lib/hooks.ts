@@ -29,7 +29,7 @@ function useResource<T>(
   const url = path === null || local ? path : withScope(path);
   const scope = local ? token : JSON.stringify([dc, /[?&]ns=/.test(url ?? '') && ns, token]);
   const [last, setLast] = useState<{ scope: string; url: string; snapshot: Snapshot<T> }>();
-  const follower = useRef<{ refresh: () => void }>();
+  const follower = useRef<{ refresh: () => void }>(undefined);
 
   useLayoutEffect(() => {
     if (url === null) return;

@@ -97,7 +97,7 @@ export function Console({ op }: { op: Operation }) {
   const [file, setFile] = useState<File>();
   const [confirming, setConfirming] = useState(false);
   const [exchange, setExchange] = useState<Exchange>();
-  const active = useRef<AbortController>();
+  const active = useRef<AbortController>(undefined);
   const result = useRef<HTMLDivElement>(null);
 
   // A response must not outlive the page or the login that it was sent for.

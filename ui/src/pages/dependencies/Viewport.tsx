@@ -65,7 +65,7 @@ export function Viewport({ label, width, height, start, legend, children }: Prop
       <div
         class="deps-frame"
         ref={frame}
-        style={{ maxHeight: room.height + 1 }}
+        style={{ maxHeight: `${room.height + 1}px` }}
         onScroll={remember}
         onPointerMove={drag}
       >

@@ -239,7 +239,8 @@ test('a missing key can be created with an empty value', async () => {
 
 test('a shared key is saved without CAS only after a confirmation', async () => {
   const store = fakeStore({ 'shared/a': '1' });
-  const confirm = vi.spyOn(window, 'confirm').mockReturnValue(false);
+  const confirm = vi.fn().mockReturnValue(false);
+  vi.stubGlobal('confirm', confirm);
   const { editor, click } = await open('shared/a');
   await editor.replace('mine');
   await click('Save');
@@ -258,7 +259,8 @@ test('a shared key is saved without CAS only after a confirmation', async () => 
 
 test('a shared key is deleted without CAS after a confirmation', async () => {
   const store = fakeStore({ 'shared/a': '1' });
-  const confirm = vi.spyOn(window, 'confirm').mockReturnValue(true);
+  const confirm = vi.fn().mockReturnValue(true);
+  vi.stubGlobal('confirm', confirm);
   const { click } = await open('shared/a');
   await click('Delete key');
   await click('Delete 1 key');

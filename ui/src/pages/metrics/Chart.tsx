@@ -17,7 +17,7 @@ interface Props {
 /** A plot, and a legend with the values at the cursor or else the latest. */
 export function Chart({ chart, shown, onToggle }: Props) {
   const host = useRef<HTMLDivElement>(null);
-  const plot = useRef<uPlot>();
+  const plot = useRef<uPlot>(undefined);
   const latest = useRef(shown);
   latest.current = shown;
   const [cursor, setCursor] = useState<number | null>();
@@ -48,7 +48,7 @@ export function Chart({ chart, shown, onToggle }: Props) {
   return (
     <div>
       <div class="metrics-plot" role="img" aria-label={summarize(chart)}>
-        <div ref={host} style={{ height: HEIGHT }} />
+        <div ref={host} style={{ height: `${HEIGHT}px` }} />
         {blank && <span class="muted">No samples in this range</span>}
       </div>
       <div class="metrics-legend" role="group" aria-label={`${chart.title} series`}>

@@ -22,7 +22,7 @@ function leaf(token: Token): ComponentChild {
 
 function element(token: Token, children: ComponentChild[]): ComponentChild {
   if (token.hidden) return children;
-  if (token.tag === 'a') return <SafeLink url={token.attrGet('href')!}>{children}</SafeLink>;
+  if (token.tag === 'a') return <SafeLink url={String(token.attrGet('href'))}>{children}</SafeLink>;
   // The page has the h1, and the card the h2.
   const tag = token.tag.replace(/\d/, (level) => String(Math.min(Number(level) + 2, 6)));
   return h(tag, { start: token.attrGet('start'), style: token.attrGet('style') }, children);

@@ -1,7 +1,7 @@
 // Creates objects with the ownership records of `konsulctl apply` (docs/reference/resources.md).
 // Each request names its scope and token, because the user may switch either during a run.
-import { sha256 } from '@noble/hashes/sha2'; // crypto.subtle needs HTTPS.
-import { bytesToHex } from '@noble/hashes/utils';
+import { sha256 } from '@noble/hashes/sha2.js'; // crypto.subtle needs HTTPS.
+import { bytesToHex } from '@noble/hashes/utils.js';
 import { api, ApiError, apiPath, errorText, type Query } from '../../lib';
 import { readKey, transact, type Scope } from '../kv/store';
 import { toBase64, toUtf8 } from '../kv/value';

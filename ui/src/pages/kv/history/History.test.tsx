@@ -108,7 +108,7 @@ test('a shared prefix is rolled back without CAS only after a confirmation', asy
     'PUT /v1/history/rollback': ({ query }) =>
       query.has('cas') ? reply(409, CAS_REFUSED) : { Index: 9, Created: 0, Updated: 2, Deleted: 0 },
   });
-  vi.spyOn(window, 'confirm').mockReturnValueOnce(false).mockReturnValue(true);
+  vi.stubGlobal('confirm', vi.fn().mockReturnValueOnce(false).mockReturnValue(true));
   const { click } = open('app/?tab=history');
   await click('Roll back folder to here, index 5');
   await click('Roll back 2 keys');

@@ -124,7 +124,9 @@ export function RollbackDialog({ point, folder, onClose, ...initial }: RollbackP
     } catch (error) {
       if (!(error instanceof ApiError && error.status === 409)) throw error;
       setAttempt(attempt + 1);
-      throw new Error(`Nothing was rolled back. Review the new preview. ${error.message}`);
+      throw new Error(`Nothing was rolled back. Review the new preview. ${error.message}`, {
+        cause: error,
+      });
     }
   });
   const name = scope.key ?? scope.prefix;
