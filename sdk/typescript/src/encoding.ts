@@ -25,7 +25,7 @@ export function fromBase64(base64: string): Uint8Array {
 }
 
 export function wellFormed(name: string): string {
-  if (typeof name === 'string' && !/\p{Surrogate}/u.test(name)) return name;
+  if (typeof name === 'string' && name.isWellFormed()) return name;
   throw new TypeError('a key or name must be a string without lone surrogates');
 }
 

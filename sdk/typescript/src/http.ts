@@ -14,7 +14,7 @@ import {
 import { Login } from './login.js';
 import { lockChecks, stillHeld } from './replay.js';
 import { APIResponse, type RequestOptions } from './request.js';
-import { duration, now, Scope, sleep } from './signals.js';
+import { anySignal, duration, now, sleep, withTimeout } from './signals.js';
 import type { Transport } from './transport.js';
 
 // A forwarding agent that discards the server's response reports 429 with the server's name.
@@ -99,7 +99,7 @@ export class Http {
   async #retry(method: string, path: string, call: Call, key: string): Promise<APIResponse> {
     const read = method === 'GET' || method === 'HEAD';
     let request = this.#prepare(method, path, call, key);
-    const scope = new Scope([call.signal, call.cleanup ? this.#closed.signal : this.closing]);
+    const signal = anySignal(call.signal, call.cleanup ? this.#closed.signal : this.closing);
     const repeatable = read || !!call.idempotent;
     const deadline = now() + (call.retryFor ?? this.retryFor);
     let agent = call.agent ?? this.#current;
@@ -112,13 +112,13 @@ export class Http {
     let keyExpires = 0;
     try {
       for (;;) {
-        scope.signal.throwIfAborted();
-        const token = fixedToken ?? (await this.#login?.token(scope.signal)) ?? this.#token;
+        signal.throwIfAborted();
+        const token = fixedToken ?? (await this.#login?.token(signal)) ?? this.#token;
         if (key && !ambiguous) keyExpires = now() + KEYED_RETRY_FOR;
         let sent = false;
         let failure: unknown;
         try {
-          const response = await request(agent, token, repeatable, scope.signal, () => {
+          const response = await request(agent, token, repeatable, signal, () => {
             sent = true;
             call.onSend?.(agent, token);
           });
@@ -145,7 +145,7 @@ export class Http {
           fixedToken = token; // The key belongs to it.
           mayLogIn = false;
         }
-        scope.signal.throwIfAborted();
+        signal.throwIfAborted();
 
         const next = (agent + 1) % this.addresses.length;
         if (this.#current === agent) this.#current = next;
@@ -156,12 +156,10 @@ export class Http {
         if (call.once || late || (ambiguous && !repeatable && now() >= keyExpires)) {
           throw ambiguous ? failure : new Unavailable(failure);
         }
-        await sleep(pause, scope.signal);
+        await sleep(pause, signal);
       }
     } catch (error) {
       throw ambiguous ? new OutcomeUnknown(error) : error;
-    } finally {
-      scope.end();
     }
   }
 
@@ -217,7 +215,7 @@ export class Http {
       agent: number,
       token: string,
       repeatable: boolean,
-      signal: AbortSignal,
+      parent: AbortSignal,
       onSend: () => void,
     ): Promise<APIResponse> => {
       const headers: Record<string, string> = {};
@@ -225,19 +223,15 @@ export class Http {
       if (key) headers['Idempotency-Key'] = key;
       if (basicAuth) headers['Authorization'] = `Basic ${toBase64(basicAuth)}`;
       if (call.json !== undefined) headers['Content-Type'] = 'application/json';
-      const scope = new Scope([signal], timeout);
-      try {
+      return withTimeout(timeout, parent, async (signal) => {
         const raw = await this.#transport.send({
           address: this.addresses[agent]!,
           target: path + query,
           connectTimeout: Math.min(timeout, 3000),
-          signal: scope.signal,
-          ...{ method, headers, body, repeatable, onSend },
+          ...{ method, headers, body, repeatable, signal, onSend },
         });
         return checked(new APIResponse(`${method} ${path}`, raw), token, call.accept);
-      } finally {
-        scope.end();
-      }
+      });
     };
   }
 }

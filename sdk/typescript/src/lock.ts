@@ -11,7 +11,7 @@ import type { Call, Http } from './http.js';
 import { keyPath, KV, readKey, type KVEntry, type KVOp } from './kv.js';
 import { Lease } from './lease.js';
 import type { CallOptions } from './request.js';
-import { duration, now, Scope, sleep } from './signals.js';
+import { anySignal, duration, now, sleep } from './signals.js';
 
 /** The flags by which Consul's clients recognize a lock. */
 const LOCK_FLAGS = 0x2ddccbc058a50c18n;
@@ -156,30 +156,25 @@ export async function acquire(
     }
   }
 
-  const outer = new Scope([options.signal, http.closing]);
+  const signal = anySignal(options.signal, http.closing);
   let lease: Lease | undefined;
   let lock: Lock | null = null;
   try {
     for (;;) {
-      let inner: Scope | undefined;
       try {
-        if (!lease?.valid) lease = await createLease(outer.signal);
-        inner = new Scope([outer.signal, lease.signal]);
-        return (lock = await contend(lease, inner.signal));
+        if (!lease?.valid) lease = await createLease(signal);
+        return (lock = await contend(lease, anySignal(signal, lease.signal)));
       } catch (error) {
-        outer.signal.throwIfAborted();
+        signal.throwIfAborted();
         if (isUntrusted(error)) throw error;
         const invalid = error instanceof APIError && error.body.startsWith('invalid session');
         if (!wait || !(invalid || isTransient(error) || error === lease?.signal.reason))
           throw error;
         if (invalid) lease?.lose('the session was invalidated');
-      } finally {
-        inner?.end();
       }
-      await sleep(POLL_INTERVAL, outer.signal);
+      await sleep(POLL_INTERVAL, signal);
     }
   } finally {
-    outer.end();
     if (!lock) await lease?.close(false).catch(() => {});
   }
 }

@@ -2,7 +2,7 @@ import { headerToken } from './encoding.js';
 import { OutcomeUnknown, Unavailable } from './errors.js';
 import type { Http } from './http.js';
 import type { Schemas } from './schemas.js';
-import { abortable, now, Scope } from './signals.js';
+import { abortable, now, withTimeout } from './signals.js';
 
 /** Logs in with an auth method instead of using a fixed token. */
 export interface LoginOptions {
@@ -49,9 +49,9 @@ export class Login {
 
   async logout(): Promise<void> {
     // A login that is about to finish would leave its token behind.
-    const grace = new Scope([], 1000);
-    if (this.#pending) await abortable(this.#pending, grace.signal).catch(() => {});
-    grace.end();
+    const pending = this.#pending;
+    if (pending)
+      await withTimeout(1000, undefined, (grace) => abortable(pending, grace)).catch(() => {});
     if (!this.#current || now() >= this.#current.expiresAt) return;
     const call = { token: this.#current.secret, idempotent: true, cleanup: true, retryFor: 0 };
     await this.#http.send('POST', '/v1/acl/logout', call).catch(() => {});

@@ -95,7 +95,7 @@ class Environment {
 
 function hasExpired(pem: string): boolean {
   try {
-    return Date.parse(new X509Certificate(pem).validTo) < Date.now();
+    return new X509Certificate(pem).validToDate < new Date();
   } catch {
     return false; // Node.js ignores a damaged certificate.
   }
@@ -122,7 +122,7 @@ function connectionOptions(tls: TLSOptions, env: Environment): ConnectionOptions
   const key = pem('key', tls.key ?? env.file('CLIENT_KEY'));
   if (!cert !== !key) throw new TypeError('a client certificate and its key must be set together');
   const name = tls.serverName ?? env.get('TLS_SERVER_NAME');
-  // As for konsulctl, an intermediate in the CA file is a trust anchor. Needs Node.js 20.18.
+  // As for konsulctl, an intermediate in the CA file is a trust anchor.
   const context = { ca: ca && withoutExpired(ca), cert, key, allowPartialTrustChain: true };
   return {
     secureContext: createSecureContext(context),

@@ -1,49 +1,32 @@
 // Cancellation and timers. Every timer here is cleared when its signal aborts.
 
-// One listener per signal: Node.js warns above ten, and AbortSignal.any leaks in Node.js 20.
-const callbacks = new WeakMap<AbortSignal, Set<() => void>>();
-
-/** Calls `callback` when `signal` aborts, or has aborted. Returns a function that unsubscribes. */
-export function onAbort(signal: AbortSignal, callback: () => void): () => void {
-  if (signal.aborted) {
-    callback();
-    return () => {};
-  }
-  const set = callbacks.get(signal) ?? new Set();
-  if (!callbacks.has(signal)) {
-    callbacks.set(signal, set);
-    signal.addEventListener('abort', () => set.forEach((each) => each()), { once: true });
-  }
-  set.add(callback);
-  return () => set.delete(callback);
+/** A signal that aborts with any of the signals that are set. */
+export function anySignal(...signals: (AbortSignal | undefined)[]): AbortSignal {
+  return AbortSignal.any(signals.filter((signal) => !!signal));
 }
 
-/** A signal that aborts with any of its parents, or after a timeout, until `end` is called. */
-export class Scope {
-  readonly #controller = new AbortController();
-  readonly #cleanups: (() => void)[] = [];
-  readonly signal: AbortSignal = this.#controller.signal;
-
-  constructor(parents: (AbortSignal | undefined)[], timeout?: number) {
-    for (const parent of parents) {
-      if (parent) this.#cleanups.push(onAbort(parent, () => this.#controller.abort(parent.reason)));
-    }
-    if (timeout === undefined) return;
-    const expire = () => this.#controller.abort(new Error(`timeout after ${timeout} ms`));
-    const timer = setTimeout(expire, timeout);
-    this.#cleanups.push(() => clearTimeout(timer));
-  }
-
-  end(): void {
-    for (const cleanup of this.#cleanups) cleanup();
+/** Calls `run` with a signal that aborts with `parent`, or if `run` takes longer than `timeout`. */
+export async function withTimeout<T>(
+  timeout: number,
+  parent: AbortSignal | undefined,
+  run: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const expiry = new AbortController();
+  const timer = setTimeout(() => expiry.abort(new Error(`timeout after ${timeout} ms`)), timeout);
+  try {
+    return await run(anySignal(parent, expiry.signal));
+  } finally {
+    clearTimeout(timer);
   }
 }
 
 /** Waits for `promise`, but rejects as soon as `signal` aborts. */
 export function abortable<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {
-    const unsubscribe = onAbort(signal, () => reject(signal.reason));
-    promise.then(resolve, reject).finally(unsubscribe);
+    const abort = () => reject(signal.reason);
+    if (signal.aborted) abort();
+    else signal.addEventListener('abort', abort);
+    promise.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
   });
 }
 

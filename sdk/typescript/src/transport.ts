@@ -1,4 +1,4 @@
-import { Scope } from './signals.js';
+import { withTimeout } from './signals.js';
 
 /** One HTTP exchange with one agent. */
 export interface Attempt {
@@ -37,14 +37,10 @@ async function exchange(url: string, init: RequestInit): Promise<RawResponse> {
 // fetch reports a refused connection like a lost response. A read before each write finds an
 // unreachable agent while the write is still unsent, and so can safely go to another one.
 async function probe({ address, headers, signal, connectTimeout }: Attempt): Promise<void> {
-  const scope = new Scope([signal], connectTimeout);
-  try {
-    const init = { headers, signal: scope.signal };
-    const { status } = await exchange(`${address}/v1/agent/version`, init);
-    if (status >= 500) throw new Error(`${address} is unavailable: HTTP ${status}`);
-  } finally {
-    scope.end();
-  }
+  const { status } = await withTimeout(connectTimeout, signal, (signal) =>
+    exchange(`${address}/v1/agent/version`, { headers, signal }),
+  );
+  if (status >= 500) throw new Error(`${address} is unavailable: HTTP ${status}`);
 }
 
 export const fetchTransport: Transport = {

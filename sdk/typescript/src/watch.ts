@@ -2,7 +2,7 @@ import { uint64 } from './encoding.js';
 import { KonsulError, Unavailable } from './errors.js';
 import type { Call, Http } from './http.js';
 import { common, type APIResponse, type ReadOptions } from './request.js';
-import { duration, now, Scope, sleep } from './signals.js';
+import { anySignal, duration, now, sleep } from './signals.js';
 
 const MIN_INTERVAL = 100;
 
@@ -74,13 +74,10 @@ export class Watch<T> implements AsyncIterable<WatchEvent<T>> {
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<WatchEvent<T>, void> {
-    const scope = new Scope([this.#options.signal, this.#closed.signal, this.#http.closing]);
     try {
-      yield* this.#events(scope.signal);
+      yield* this.#events(anySignal(this.#options.signal, this.#closed.signal, this.#http.closing));
     } catch (error) {
       if (!this.#closed.signal.aborted && !this.#http.closing.aborted) throw error;
-    } finally {
-      scope.end();
     }
   }
 
