@@ -88,7 +88,7 @@ else()
   add_compile_options(-Wno-deprecated-declarations)
 endif()
 if(KONSUL_SANITIZE)
-  add_compile_options(-fsanitize=${KONSUL_SANITIZE} -fno-sanitize-recover=all)
+  add_compile_options(-fsanitize=${KONSUL_SANITIZE} -fno-sanitize-recover=all -D_GLIBCXX_ASSERTIONS)
   add_link_options(-fsanitize=${KONSUL_SANITIZE})
   if(KONSUL_SANITIZE MATCHES address AND CMAKE_CXX_COMPILER_ID MATCHES Clang)
     # Frames moved to the heap would outlive the fibers that they belong to, or not: the last frames of

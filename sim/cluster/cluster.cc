@@ -163,9 +163,11 @@ void Cluster::ListServers() {
   for (const auto& server : servers(0)) {
     if (server->deployed()) site.servers.push_back({server->name(), server->http()});
   }
+  const auto& nodes = site.agents.empty() ? site.servers : site.agents;
+  // While every server is retired, clients keep trying the addresses that they know.
+  if (nodes.empty()) return;
   site.entrances.clear();
-  for (const auto& node : site.agents.empty() ? site.servers : site.agents)
-    site.entrances.push_back(node.http);
+  for (const auto& node : nodes) site.entrances.push_back(node.http);
   context_.servers = site.entrances;
 }
 
