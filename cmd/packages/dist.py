@@ -72,8 +72,10 @@ def npm_packages(build: Path) -> list[Path]:
             directory = next(each for each in candidates if each.is_dir())
             if directory not in found:
                 found.add(directory)
-                # Vite adds a module loader to the bundle; its dependencies only run during the build.
-                if name != "vite":
+                # Vite and Rolldown add loaders to the bundle; their dependencies only run in the build.
+                if name == "vite":
+                    found.add(root / "node_modules/rolldown")
+                else:
                     visit(directory)
 
     visit(root)

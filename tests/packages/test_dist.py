@@ -57,7 +57,7 @@ def test(root):
     files = re.findall(r"(.*): OK", run("sha256sum", "--check", "SHA256SUMS", cwd=DIST))
     tarball, deb, sbom = (DIST / name for name in files[:3])
     names = {each["name"] for each in json.loads(sbom.read_text())["components"]}
-    assert {"libssl-dev", "liblmdb-dev", "libspdlog-dev", "preact", "uplot"} <= names, names
+    assert {"libssl-dev", "liblmdb-dev", "libspdlog-dev", "preact", "rolldown", "uplot"} <= names, names
     run("mmdebstrap", "--quiet", "--variant=minbase", "--include=ca-certificates,passwd", "trixie", root)
 
     run("tar", "-xf", tarball, "--strip-components=1", "-C", f"{root}/usr/local")
