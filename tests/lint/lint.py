@@ -90,9 +90,11 @@ def clang_tidy(build, sources, headers):
                 file.write_text("".join(f'#include "{each}"\n' for each in names))
                 commands[file] = units[name].command
             groups[file] = names
+    # clang-tidy does not follow a link to the compiler's configuration file, which may select a libstdc++.
     (build / "linted/compile_commands.json").write_text(json.dumps([
-        {"directory": str(build), "file": str(file), "arguments": [*words, str(file)]}
-        for file, words in commands.items()]))
+        {"directory": str(build), "file": str(file),
+         "arguments": [f"{os.path.dirname(os.path.realpath(compiler))}/clang++", *flags, str(file)]}
+        for file, (compiler, *flags) in commands.items()]))
     for file, names in groups.items():
         yield lint, names, file
 
