@@ -118,6 +118,27 @@ uoffset_t WriteValue(FlatBufferBuilder& builder, const T& value) {
   }
 }
 
+// Adds to the open table the fields that take `kSize` bytes in it. `offsets` has one for each
+// field.
+template <size_t kSize, IsRecord Record>
+void AddFieldsOfSize(FlatBufferBuilder& builder, const Record& record, const uoffset_t* offsets) {
+  ForEachStoredBackwards<Record>([&]<typename F>(const F& field, size_t i) {
+    const voffset_t at = SlotOffset(field.slot);
+    if constexpr (!kIsNumber<typename F::Value>) {
+      if (kSize == sizeof(uoffset_t)) {
+        builder.AddOffset(at, flatbuffers::Offset<void>(offsets[i]));
+      }
+    } else if constexpr (kSize == sizeof(typename ScalarOf<typename F::Value>::Type)) {
+      const auto& value = record.*field.member;
+      if constexpr (requires { value.has_value(); }) {
+        if (value) builder.AddElement(at, ToScalar(*value));
+      } else {
+        builder.AddElement(at, ToScalar(value), decltype(ToScalar(value))(0));
+      }
+    }
+  });
+}
+
 template <IsRecord Record>
 uoffset_t WriteTable(FlatBufferBuilder& builder, const Record& record) {
   std::array<uoffset_t, kFields<Record>([](const auto&... each) { return sizeof...(each); })>
@@ -128,28 +149,11 @@ uoffset_t WriteTable(FlatBufferBuilder& builder, const Record& record) {
     }
   });
   const uoffset_t start = builder.StartTable();
-  const auto write = [&]<size_t kSize>() {
-    ForEachStoredBackwards<Record>([&]<typename F>(const F& field, size_t i) {
-      const voffset_t at = SlotOffset(field.slot);
-      if constexpr (!kIsNumber<typename F::Value>) {
-        if (kSize == sizeof(uoffset_t)) {
-          builder.AddOffset(at, flatbuffers::Offset<void>(offsets[i]));
-        }
-      } else if constexpr (kSize == sizeof(typename ScalarOf<typename F::Value>::Type)) {
-        const auto& value = record.*field.member;
-        if constexpr (requires { value.has_value(); }) {
-          if (value) builder.AddElement(at, ToScalar(*value));
-        } else {
-          builder.AddElement(at, ToScalar(value), decltype(ToScalar(value))(0));
-        }
-      }
-    });
-  };
   // Large ones first, so that none needs padding.
-  write.template operator()<8>();
-  write.template operator()<4>();
-  write.template operator()<2>();
-  write.template operator()<1>();
+  AddFieldsOfSize<8>(builder, record, offsets.data());
+  AddFieldsOfSize<4>(builder, record, offsets.data());
+  AddFieldsOfSize<2>(builder, record, offsets.data());
+  AddFieldsOfSize<1>(builder, record, offsets.data());
   return builder.EndTable(start);
 }
 
