@@ -22,9 +22,9 @@ using api::Call;
 using state::Table;
 
 constexpr absl::string_view kNative = "connect-native";
-constexpr std::array<absl::string_view, 6> kKinds = {"api-gateway",  kNative,
-                                                     kConnectProxy,  "ingress-gateway",
-                                                     "mesh-gateway", "terminating-gateway"};
+constexpr std::array<absl::string_view, 7> kKinds = {
+    "api-gateway",     kNative,        kConnectProxy,        "inference-gateway",
+    "ingress-gateway", "mesh-gateway", "terminating-gateway"};
 constexpr char kInstances[] = "instances", kBillable[] = "billable";
 
 absl::StatusOr<Match> Classify(const api::FrozenTables&, absl::string_view,

@@ -7006,7 +7006,7 @@ paths:
                         BillableServiceInstances: {type: integer, description: Excludes proxies and the servers' own service.}
               examples:
                 usage:
-                  value: {"Index":25,"KnownLeader":true,"Usage":{"dc1":{"Nodes":1,"Services":1,"ServiceInstances":1,"ConnectServiceInstances":{"api-gateway":0,"connect-native":0,"connect-proxy":0,"ingress-gateway":0,"mesh-gateway":0,"terminating-gateway":0},"BillableServiceInstances":1}}}
+                  value: {"Index":25,"KnownLeader":true,"Usage":{"dc1":{"Nodes":1,"Services":1,"ServiceInstances":1,"ConnectServiceInstances":{"api-gateway":0,"connect-native":0,"connect-proxy":0,"inference-gateway":0,"ingress-gateway":0,"mesh-gateway":0,"terminating-gateway":0},"BillableServiceInstances":1}}}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
         default: {$ref: '#/components/responses/Error'}
