@@ -31,6 +31,8 @@ class Parser {
   void Members(Value& object, absl::string_view close, bool constant, size_t depth);
   void Arguments(Value& arguments, size_t depth);
   void NoDirectives();
+  // Whether there was one. Descriptions document a request and have no effect.
+  bool SkipDescription();
   std::vector<Selection> Selections(size_t depth);
   void OneSelection(Selection& selection, size_t depth);
   void Variables(Operation& operation);
@@ -124,6 +126,12 @@ void Parser::NoDirectives() {
                {lexer_.peek().location}});
 }
 
+bool Parser::SkipDescription() {
+  if (lexer_.peek().kind != Token::Kind::kString) return false;
+  lexer_.Take();
+  return true;
+}
+
 std::vector<Selection> Parser::Selections(size_t depth) {
   CheckNesting(depth);
   lexer_.Expect("{");
@@ -165,6 +173,7 @@ void Parser::OneSelection(Selection& selection, size_t depth) {
 void Parser::Variables(Operation& operation) {
   if (!lexer_.Skip("(")) return;
   do {
+    SkipDescription();
     Declaration variable;
     variable.location = lexer_.peek().location;
     lexer_.Expect("$");
@@ -178,6 +187,7 @@ void Parser::Variables(Operation& operation) {
 }
 
 void Parser::Definition(Document& document) {
+  const bool described = SkipDescription();
   const Location location = lexer_.peek().location;
   spreads_.clear();
   if (lexer_.Skip("fragment")) {
@@ -196,7 +206,7 @@ void Parser::Definition(Document& document) {
   Operation operation;
   operation.location = location;
   absl::string_view name;
-  if (lexer_.peek().source != "{") {
+  if (described || lexer_.peek().source != "{") {
     if (lexer_.Skip("mutation")) {
       operation.type = OperationType::kMutation;
     } else if (lexer_.Skip("subscription")) {

@@ -85,7 +85,8 @@ function mutate(document) {
 
 function judge(document) {
   try {
-    return gql.validate(schema, gql.parse(document), rules)[0]?.message;
+    // Only a draft of the specification allows empty selection sets.
+    return gql.validate(schema, gql.parse(document, { allowEmptySelectionSets: false }), rules)[0]?.message;
   } catch (error) {
     if (error instanceof gql.GraphQLError) return error.message;
     throw error;
@@ -106,6 +107,10 @@ for (let round = 0; round < ROUNDS; round++) {
 differences.sort((a, b) => a.document.length - b.document.length);
 assert.deepEqual(differences.slice(0, 5), [], `${differences.length} differences: ${JSON.stringify(differences.slice(0, 5), null, 1)}`);
 assert.ok(Math.min(counts.valid, counts.invalid) > 4 * ROUNDS, JSON.stringify(counts));
+
+const described = '"a" query Q("""b""" $x: Boolean = true) { ...F @include(if: $x) } "c" fragment F on Query { __typename }';
+assert.equal(judge(described), undefined);
+assert.deepEqual(await data(described), { __typename: "Query" });
 
 // Field order, merging and directives, on the data that both have.
 const source = `query($yes: Boolean = true, $no: Boolean!) {
