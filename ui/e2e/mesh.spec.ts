@@ -85,7 +85,7 @@ test('the graph follows intentions and links to their explanation', async ({ pag
   await expect(link(page, 'web to api: allowed')).toBeVisible();
   const Permissions = [{ Action: 'deny', HTTP: { PathPrefix: '/admin' } }];
   await agent.put(exact('web', 'api'), { Permissions });
-  await expect(link(page, 'web to api: HTTP permissions')).toBeVisible();
+  await expect(link(page, 'web to api: L7 HTTP permissions')).toBeVisible();
   await audit(page);
   await link(page, 'web to db: denied').click();
   await expect(page.getByText('web cannot reach db')).toBeVisible();

@@ -19,7 +19,7 @@ const GATED = [
   'Segments',
   'Federation',
   'Peers',
-  'Backups and credentials',
+  'Backups',
   'Chaos results',
 ];
 const asked = () => requestsTo('/v1/internal/acl/authorize', 'POST');

@@ -99,13 +99,7 @@ export const GROUPS: Record<string, Section[]> = {
     section('edge', 'Edge', Cpu, 'b', () => import('../pages/edge')),
   ],
   Tools: [
-    section(
-      'backups',
-      'Backups and credentials',
-      DatabaseBackup,
-      '',
-      () => import('../pages/backups'),
-    ),
+    section('backups', 'Backups', DatabaseBackup, '', () => import('../pages/backups')),
     section('sessions', 'Sessions', LockKeyhole, 'l', () => import('../pages/sessions')),
     section('events', 'Events', Radio, 'e', () => import('../pages/events')),
     section('chaos', 'Chaos results', FlaskConical, 'c', () => import('../pages/chaos')),

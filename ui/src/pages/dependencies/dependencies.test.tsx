@@ -43,7 +43,7 @@ it('names the decision on each upstream, in the graph and the table', async () =
   );
   expect(screen.getAllByLabelText(/^\w+ to \w+: /)).toHaveLength(2);
   await user.click(screen.getByRole('button', { name: 'Table' }));
-  await screen.findByText('db (denied), api (HTTP permissions)');
+  await screen.findByText('db (denied), api (L7 HTTP permissions)');
 });
 
 describe('dependency layout', () => {

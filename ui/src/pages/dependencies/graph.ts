@@ -25,7 +25,7 @@ export interface Edge {
 export const DECISIONS = {
   allow: 'allowed',
   deny: 'denied',
-  l7: 'HTTP permissions',
+  l7: 'L7 HTTP permissions',
   unknown: 'intentions not readable',
 };
 
