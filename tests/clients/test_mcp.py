@@ -26,7 +26,8 @@ class Mcp(ClientTest):
         self.fetch(tsc, ["npm", "install", "--silent", "--no-audit", "--prefix", str(home),
                          "@modelcontextprotocol/client@2.6.0", "typescript@7.1.2", "@types/node@26.6.13"])
         source = shutil.copy(f"{HERE}/assistants/mcp-client.mts", home)
-        subprocess.check_call([tsc, "--strict", "--skipLibCheck", "--module", "nodenext", source], cwd=home)
+        subprocess.check_call([tsc, "--strict", "--skipLibCheck", "--module", "nodenext", "--types", "node",
+                               source], cwd=home)
         self.sessions("node", f"{home}/mcp-client.mjs")
 
     def sessions(self, *program: str) -> None:
