@@ -81,6 +81,9 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # GCC sees phantom overflows in inlined std::string and absl code.
   add_compile_options(-Wno-stringop-overflow -Wno-stringop-overread -Wno-array-bounds
                       -Wno-restrict -Wno-maybe-uninitialized)
+  # It takes initializer lists in conditional expressions, and references that are returned beside a
+  # temporary argument, for dangling.
+  add_compile_options(-Wno-dangling-pointer -Wno-dangling-reference)
   # It takes the files of a batch for headers.
   add_compile_options(-Wno-subobject-linkage)
 else()
