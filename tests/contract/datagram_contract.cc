@@ -170,9 +170,12 @@ TEST_P(DatagramContract, APortIsTakenOnceAndApartFromStreams) {
     EXPECT_EQ(first->local().host, world().Address(0));
     const absl::Status status = env.network.Bind(first->local()).status();
     EXPECT_TRUE(absl::IsFailedPrecondition(status)) << status;
-    EXPECT_TRUE(env.network.Listen(first->local()).ok());
     first->Close();
     EXPECT_TRUE(env.network.Bind(first->local()).ok());
+    // The listener chooses the port, because other programs have many ports for streams.
+    const auto listener = env.network.Listen({world().Address(0), 0});
+    ASSERT_TRUE(listener.ok()) << listener.status();
+    EXPECT_TRUE(env.network.Bind((*listener)->local()).ok());
   });
 }
 
