@@ -14,14 +14,7 @@ import {
 } from '../test';
 import { App } from './App';
 
-const GATED = [
-  'Metrics',
-  'Segments',
-  'Federation',
-  'Peers',
-  'Backups',
-  'Chaos results',
-];
+const GATED = ['Metrics', 'Segments', 'Federation', 'Peers', 'Backups', 'Chaos results'];
 const asked = () => requestsTo('/v1/internal/acl/authorize', 'POST');
 const open = (path: string, ACLsEnabled = true) =>
   renderAt(`/ui/dc1/${path}`, <App />, { token: 't', agent: { ACLsEnabled }, toasts: false });
