@@ -32,7 +32,7 @@ directive @include(if: Boolean!)
 type Query { __schema: __Schema! __type(name: String!): __Type }
 type __Schema {
   description: String types: [__Type!]! queryType: __Type! mutationType: __Type
-  subscriptionType: __Type directives: [__Directive!]!
+  subscriptionType: __Type directives(includeDeprecated: Boolean! = false): [__Directive!]!
 }
 type __Type {
   kind: __TypeKind! name: String description: String specifiedByURL: String
@@ -57,6 +57,7 @@ type __EnumValue {
 type __Directive {
   name: String! description: String isRepeatable: Boolean! locations: [__DirectiveLocation!]!
   args(includeDeprecated: Boolean = false): [__InputValue!]!
+  isDeprecated: Boolean! deprecationReason: String
 }
 enum __DirectiveLocation {
   QUERY MUTATION SUBSCRIPTION FIELD FRAGMENT_DEFINITION FRAGMENT_SPREAD INLINE_FRAGMENT
