@@ -12,6 +12,6 @@ if [ ! -x "$earlier/build/release/bin/konsulctl" ]; then
   (cd "$earlier" && cmake --preset release -DKONSUL_TESTS=OFF -DKONSUL_UI=OFF -DCMAKE_BUILD_TYPE=Debug \
     -DCMAKE_CXX_COMPILER=clang++-22 -DCMAKE_CXX_FLAGS=--no-default-config \
     -DCMAKE_CXX_FLAGS_DEBUG='-O0 -w' -DCMAKE_PROJECT_INCLUDE="$here/batch_earlier.cmake" \
-    --no-warn-unused-cli >/dev/null && ninja -C build/release konsul konsulctl >&2)
+    -Wno-unused-cli >/dev/null && ninja -C build/release konsul konsulctl >&2)
 fi
 echo "$earlier/build/release/bin"
