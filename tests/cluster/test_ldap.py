@@ -323,6 +323,7 @@ class Sync(LdapTest):
 
     def test_deleted_and_disabled_users_lose_their_tokens(self) -> None:
         bob, carol = (Client(self.server, self.login(name).json()["SecretID"]) for name in ("bob", "carol"))
+        self.sync()  # The leader's own first sync could otherwise take one of the changes.
         self.slapd.apply(f"dn: {user_dn('bob')}\nchangetype: delete\n\n")
         self.slapd.modify(user_dn("carol"), "add", "userAccountControl", "514")
         self.assertEqual(self.sync()["Removed"], 2)
