@@ -1,5 +1,6 @@
 """Chaos experiments on a cluster that the runner starts: verdicts, and what a run leaves behind."""
 
+import ctypes
 import os
 import pathlib
 import select
@@ -126,7 +127,8 @@ class Started(ChaosTest):
             self.start_long_run()
             runners = sorted(pid for pid, words in processes_using(self.directory).items() if "run" in words)
             self.assertEqual(len(runners), 3)
-            handles = [os.pidfd_open(pid) for pid in runners]
+            # Portable builds of Python lack os.pidfd_open.
+            handles = [ctypes.CDLL(None).pidfd_open(pid, 0) for pid in runners]
             os.kill(runners[position], signal.SIGKILL)
             # A dying process loses its command line before it releases its lock on the results.
             for handle in handles:
