@@ -62,6 +62,20 @@ class TelemetryReader {
                ? word
                : words.front();
   }
+  // Of a list of exporters. Warns about the others.
+  bool ListsOtlp() {
+    bool listed = false;
+    for (const absl::string_view item : absl::StrSplit(text(), ',', absl::SkipWhitespace())) {
+      const std::string name = absl::AsciiStrToLower(absl::StripAsciiWhitespace(item));
+      if (name == "otlp") {
+        listed = true;
+      } else if (name != "none") {
+        config_.warnings.push_back(absl::StrCat(origin_, ": nothing is exported to \"", name,
+                                                "\"; the only exporter is otlp"));
+      }
+    }
+    return listed;
+  }
   bool Bool(bool fallback) {
     const std::optional<bool> value = flags::ParseBool(absl::AsciiStrToLower(text()));
     return Require(value.has_value(), "true or false") ? *value : fallback;
@@ -129,7 +143,7 @@ void ReadDestination(TelemetryReader& in, const std::string& signal, telemetry::
       in.Require(absl::c_linear_search(telemetry::kSignalNames, each),
                  "a list of metrics, traces and logs");
     if (!absl::c_linear_search(in.values(), signal)) return;
-  } else if (in.Find("", {upper + "_EXPORTER"}) && in.OneOf({"none", "otlp"}) == "none") {
+  } else if (in.Find("", {upper + "_EXPORTER"}) && !in.ListsOtlp()) {
     return;
   }
   const bool exact = in.Find(absl::StrCat("otlp.", signal, "_endpoint")) ||
