@@ -266,6 +266,18 @@ class Assistants(SecuredTest):
         key.write_bytes(b"\xef\xbb\xbfabc\r\n")
         self.assertEqual(self.converse(respond, "hello\n", f"-api-key-file={key}").stdout, "Bearer abc\n")
 
+    def test_a_reasoning_model_gets_more_tokens_within_the_budget(self):
+        def respond(request):
+            limit = json.loads(request.body)["max_tokens"]
+            return {"choices": [{"finish_reason": "stop" if limit >= needed else "length",
+                                 "message": {"content": "ok" if limit >= needed else None}}],
+                    "usage": {"prompt_tokens": 100, "completion_tokens": min(limit, needed)}}
+        needed = 5000
+        self.assertEqual(self.converse(respond, "why\n").stdout, "ok\n")
+        needed = 100_000
+        self.assertIn("raise -budget", self.converse(respond, "why\n").stderr)
+        self.assertIn("over 65536 tokens", self.converse(respond, "why\n", "-budget=1000000").stderr)
+
     def test_a_conversation_outlasts_a_rate_limit(self):
         def respond(request):
             if json.loads(request.body)["messages"][1]["content"] == "first":

@@ -27,7 +27,9 @@ namespace {
 namespace json = boost::json;
 using record::JsonView;
 
-constexpr uint64_t kReplyTokensMax = 1024, kReplyTokensMin = 64;
+// Servers refuse a limit above the model's context, so it starts low and grows when necessary.
+constexpr uint64_t kReplyTokensFirst = 1024, kReplyTokensMin = 64, kReplyGrowth = 4;
+constexpr uint64_t kReasoningTokensFirst = 16'384, kReplyTokensMax = 65'536;
 constexpr size_t kRoundsMax = 8, kCallsMax = 8, kChatPageBytes = 4096;
 constexpr size_t kFramingTokens = 512;  // that a chat template adds
 constexpr Duration kModelTimeout = 5min;
@@ -64,6 +66,15 @@ json::object Echo(JsonView message, const std::string& text) {
   return echo;
 }
 
+// Whether the token limit has ended a reply before its text, or after reasoning took a share.
+bool WasCutOffByReasoning(JsonView reply) {
+  const JsonView choice = reply.At("/choices/0"), message = choice["message"];
+  return choice["finish_reason"].Text() == "length" &&
+         ((message["content"].IsEmpty() && message["tool_calls"].IsEmpty()) ||
+          !message["reasoning_content"].IsEmpty() || !message["reasoning"].IsEmpty() ||
+          !reply.At("/usage/completion_tokens_details/reasoning_tokens").IsEmpty());
+}
+
 class Conversation {
  public:
   Conversation(const cloud::Web& web, Toolbox& tools, const flags::Parsed& parsed, std::string key,
@@ -89,7 +100,7 @@ class Conversation {
     KONSUL_RETURN_IF_ERROR(CheckQuestion(question));
     messages_.push_back({{"role", "user"}, {"content", question}});
     for (size_t round = 0; round < kRoundsMax; ++round) {
-      const absl::StatusOr<json::value> reply = Complete();
+      const absl::StatusOr<json::value> reply = CompleteWithRoom();
       // Some models refuse two questions in a row.
       if (!reply.ok() && round == 0) messages_.pop_back();
       KONSUL_RETURN_IF_ERROR(reply.status());
@@ -117,17 +128,31 @@ class Conversation {
   }
 
  private:
+  // Repeats the request with a higher limit while the model uses it up for reasoning.
+  absl::StatusOr<json::value> CompleteWithRoom() {
+    while (true) {
+      KONSUL_ASSIGN_OR_RETURN(json::value reply, Complete());
+      if (!WasCutOffByReasoning(JsonView(reply))) return reply;
+      if (least_tokens_ > kReplyTokensMax) {
+        return absl::ResourceExhaustedError(absl::StrCat(
+            "The model reasons for over ", kReplyTokensMax, " tokens; ask a narrower question"));
+      }
+      reply_tokens_ = std::min(reply_tokens_ * kReplyGrowth, kReplyTokensMax);
+      Tell("The model's reasoning used up the token limit of a reply.");
+    }
+  }
+
   absl::StatusOr<json::value> Complete() {
     json::object body = {{"model", model_}, {"messages", messages_}, {"tools", functions_}};
     // No token is shorter than a byte. What was sent before has been counted exactly.
     const size_t bytes = json::serialize(body).size();
     const uint64_t prompt = counted_tokens_ + (bytes - counted_bytes_) + kFramingTokens;
-    if (used_ + prompt + kReplyTokensMin > budget_) {
-      return absl::ResourceExhaustedError(
-          absl::StrCat("Used ", used_, " of ", budget_, " tokens, and the next request may take ",
-                       prompt + kReplyTokensMin, "; raise -budget"));
+    if (used_ + prompt + least_tokens_ > budget_) {
+      return absl::ResourceExhaustedError(absl::StrCat("Used ", used_, " of ", budget_,
+                                                       " tokens, and the next request may take ",
+                                                       prompt + least_tokens_, "; raise -budget"));
     }
-    const uint64_t most = std::min(kReplyTokensMax, budget_ - used_ - prompt);
+    const uint64_t most = std::min(reply_tokens_, budget_ - used_ - prompt);
     body[limit_field_] = most;
     http::Request request = {.method = "POST", .body = json::serialize(body)};
     request.headers.Add("Content-Type", "application/json");
@@ -137,13 +162,17 @@ class Conversation {
     // OpenAI's reasoning models refuse the field that other servers know.
     constexpr char kNewer[] = "max_completion_tokens";
     if (absl::StrContains(reply.status().message(), kNewer) &&
-        std::exchange(limit_field_, kNewer) != kNewer)
+        std::exchange(limit_field_, kNewer) != kNewer) {
+      reply_tokens_ = std::max(reply_tokens_, kReasoningTokensFirst);
       return Complete();
+    }
     KONSUL_RETURN_IF_ERROR(reply.status());
     const JsonView usage = JsonView(*reply)["usage"];
     const auto sent = static_cast<uint64_t>(usage["prompt_tokens"].Count());
     used_ += sent == 0 ? prompt + most
                        : sent + static_cast<uint64_t>(usage["completion_tokens"].Count());
+    // A repetition is useless unless it gets more.
+    least_tokens_ = WasCutOffByReasoning(JsonView(*reply)) ? most + 1 : kReplyTokensMin;
     counted_tokens_ = sent;
     counted_bytes_ = sent == 0 ? 0 : bytes;
     return reply;
@@ -166,6 +195,7 @@ class Conversation {
   const uint64_t budget_;
   std::string limit_field_ = "max_tokens";
   json::array messages_, functions_;
+  uint64_t reply_tokens_ = kReplyTokensFirst, least_tokens_ = kReplyTokensMin;  // of the next reply
   uint64_t used_ = 0, counted_tokens_ = 0, counted_bytes_ = 0;
 };
 
