@@ -14,6 +14,7 @@
 #include "absl/strings/strip.h"
 #include "core/agent/url.h"
 #include "core/base/status.h"
+#include "core/http/aws_partition.h"
 #include "core/http/uri.h"
 #include "net/http/client.h"
 
@@ -63,6 +64,12 @@ std::map<std::string, std::string> ReadProfile(absl::string_view file, absl::str
   return settings;
 }
 
+// The parameters that every way of assuming a role has.
+std::string RoleParameters(const std::string& arn, const std::string& session) {
+  return absl::StrCat("&RoleArn=", http::EncodeQueryComponent(arn), "&RoleSessionName=",
+                      http::EncodeQueryComponent(session.empty() ? "konsul" : session));
+}
+
 absl::Status Refused(absl::string_view what, const http::Response& response) {
   constexpr size_t kShown = 300;
   return absl::UnavailableError(
@@ -72,8 +79,7 @@ absl::Status Refused(absl::string_view what, const http::Response& response) {
 }  // namespace
 
 std::string Aws::UrlOf(absl::string_view service, absl::string_view region) {
-  return absl::StrCat("https://", service, ".", region, ".amazonaws.com",
-                      absl::StartsWith(region, "cn-") ? ".cn" : "");
+  return absl::StrCat("https://", service, ".", region, ".", http::AwsPartitionOf(region).domain);
 }
 
 std::string Aws::Variable(const std::string& name) const {
@@ -84,6 +90,11 @@ absl::StatusOr<http::Response> Aws::Ask(absl::string_view url, http::Request req
                                         Instant deadline, const http::Client::Upload* upload,
                                         const Sink& sink) {
   return Web{env_, tls_, surroundings_}.Send(url, request, deadline, upload, sink);
+}
+
+absl::StatusOr<http::Response> Aws::AskLocal(absl::string_view url, const http::Request& request,
+                                             Instant deadline) {
+  return Web{env_, tls_, surroundings_}.Direct().Send(url, request, deadline);
 }
 
 absl::StatusOr<Aws::Signed> Aws::Prepare(const std::string& service, std::string region,
@@ -129,7 +140,7 @@ absl::StatusOr<std::string> Aws::Metadata(const std::string& path, Instant deadl
     if (!value.empty()) request.headers.Set(header, value);
     KONSUL_ASSIGN_OR_RETURN(
         http::Response response,
-        Ask(at, std::move(request), std::min(deadline, env_.After(kMetadataTimeout))));
+        AskLocal(at, request, std::min(deadline, env_.After(kMetadataTimeout))));
     if (response.status != 200) return Refused(absl::StrCat(at, target), response);
     return std::move(response.body);
   };
@@ -155,36 +166,47 @@ absl::StatusOr<std::string> Aws::AskForRole(Instant deadline) {
     token = surroundings_.file(file).value_or("");
   }
   if (!token.empty()) request.headers.Set("Authorization", absl::StripAsciiWhitespace(token));
-  KONSUL_ASSIGN_OR_RETURN(http::Response response, Ask(url, std::move(request), deadline));
+  KONSUL_ASSIGN_OR_RETURN(http::Response response, AskLocal(url, request, deadline));
   if (response.status != 200) return Refused(url, response);
   return std::move(response.body);
 }
 
-absl::StatusOr<Credentials> Aws::AssumeRole(const std::string& region, Instant deadline) {
-  const std::string path = Variable("AWS_WEB_IDENTITY_TOKEN_FILE");
-  const std::optional<std::string> token = surroundings_.file(path);
-  if (!token) return absl::UnavailableError("cannot read AWS_WEB_IDENTITY_TOKEN_FILE " + path);
+absl::StatusOr<Credentials> Aws::AssumeRole(const std::string& action,
+                                            const std::string& parameters,
+                                            const Credentials* credentials,
+                                            const std::string& region, Instant deadline) {
   std::string url = Variable("AWS_ENDPOINT_URL_STS");
   if (url.empty()) url = Variable("AWS_ENDPOINT_URL");
   if (url.empty()) url = UrlOf("sts", region);
+  KONSUL_ASSIGN_OR_RETURN(const agent::Url place, agent::Url::Parse(url));
   http::Request request = http::Request::Make(
-      "POST", "/",
-      absl::StrCat(
-          "Action=AssumeRoleWithWebIdentity&Version=2011-06-15&RoleArn=",
-          http::EncodeQueryComponent(Variable("AWS_ROLE_ARN")), "&RoleSessionName=",
-          http::EncodeQueryComponent(
-              surroundings_.variable("AWS_ROLE_SESSION_NAME").value_or("konsul")),
-          "&WebIdentityToken=", http::EncodeQueryComponent(absl::StripAsciiWhitespace(*token))));
+      "POST", "/", absl::StrCat("Action=", action, "&Version=2011-06-15", parameters));
   request.headers.Set("Content-Type", "application/x-www-form-urlencoded");
+  if (credentials != nullptr) {
+    Sign(*credentials, {.region = region, .service = "sts", .host = place.host},
+         env_.clock.WallNow(), request);
+  }
   KONSUL_ASSIGN_OR_RETURN(const http::Response response, Ask(url, std::move(request), deadline));
-  if (response.status != 200) return Refused(url, response);
+  if (response.status != 200) return Refused(absl::StrCat(action, " at ", url), response);
   KONSUL_ASSIGN_OR_RETURN(const tree::ptree document, ParseXml(response.body));
-  const auto field = [&](const std::string& name) {
+  const auto field = [&](absl::string_view name) {
     return document.get<std::string>(
-        "AssumeRoleWithWebIdentityResponse.AssumeRoleWithWebIdentityResult.Credentials." + name,
-        "");
+        absl::StrCat(action, "Response.", action, "Result.Credentials.", name), "");
   };
+  if (field("SecretAccessKey").empty()) return absl::UnavailableError(action + " returned no key");
   return Credentials{field("AccessKeyId"), field("SecretAccessKey"), field("SessionToken")};
+}
+
+absl::StatusOr<Credentials> Aws::AssumeWithWebIdentity(const std::string& role,
+                                                       const std::string& token_file,
+                                                       const std::string& region,
+                                                       Instant deadline) {
+  const std::optional<std::string> token = surroundings_.file(token_file);
+  if (!token) return absl::UnavailableError("cannot read the web identity token " + token_file);
+  return AssumeRole(
+      "AssumeRoleWithWebIdentity",
+      role + "&WebIdentityToken=" + http::EncodeQueryComponent(absl::StripAsciiWhitespace(*token)),
+      nullptr, region, deadline);
 }
 
 absl::StatusOr<Credentials> Aws::FindCredentials(const std::string& region,
@@ -192,29 +214,66 @@ absl::StatusOr<Credentials> Aws::FindCredentials(const std::string& region,
   Credentials found{Variable("AWS_ACCESS_KEY_ID"), Variable("AWS_SECRET_ACCESS_KEY"),
                     Variable("AWS_SESSION_TOKEN")};
   if (!found.access_key_id.empty() && !found.secret_access_key.empty()) return found;
-  if (!Variable("AWS_WEB_IDENTITY_TOKEN_FILE").empty()) return AssumeRole(region, deadline);
-  std::string profile = Variable("AWS_PROFILE");
-  if (profile.empty()) profile = "default";
-  for (const auto& [variable, name] : {std::pair("AWS_SHARED_CREDENTIALS_FILE", "credentials"),
-                                       std::pair("AWS_CONFIG_FILE", "config")}) {
+  if (const std::string file = Variable("AWS_WEB_IDENTITY_TOKEN_FILE"); !file.empty()) {
+    return AssumeWithWebIdentity(
+        RoleParameters(Variable("AWS_ROLE_ARN"), Variable("AWS_ROLE_SESSION_NAME")), file, region,
+        deadline);
+  }
+  // A profile has the settings of both files, and the later one wins.
+  std::string files;
+  for (const auto& [variable, name] : {std::pair("AWS_CONFIG_FILE", "config"),
+                                       std::pair("AWS_SHARED_CREDENTIALS_FILE", "credentials")}) {
     std::string path = Variable(variable);
     if (path.empty()) path = absl::StrCat(Variable("HOME"), "/.aws/", name);
-    const std::string file = surroundings_.file(path).value_or("");
-    if (std::optional<Credentials> read = ReadCredentials(file, profile)) return *std::move(read);
-    for (const char* key : {"role_arn", "credential_process", "sso_account_id"}) {
-      if (!ReadProfile(file, profile).contains(key)) continue;
-      env_.logger.Warn("discovery",
-                       "this AWS profile setting is not supported; using the role of the machine "
-                       "or container instead",
-                       {{"setting", key}, {"file", path}});
-    }
+    absl::StrAppend(&files, surroundings_.file(path).value_or(""), "\n");
   }
+  const std::string profile = Variable("AWS_PROFILE");
+  return UseProfile(files, profile.empty() ? "default" : profile, 0, region, permission, deadline);
+}
+
+absl::StatusOr<Credentials> Aws::UseProfile(const std::string& files, const std::string& profile,
+                                            int depth, const std::string& region,
+                                            absl::string_view permission, Instant deadline) {
+  constexpr int kDepthMax = 8;
+  const auto unusable = [&](absl::string_view why) {
+    return absl::UnimplementedError(absl::StrCat("the AWS profile \"", profile, "\" ", why));
+  };
+  std::map<std::string, std::string> settings = ReadProfile(files, profile);
+  if (settings.empty() && profile != "default") return unusable("does not exist");
+  if (depth > kDepthMax) return unusable("needs a source_profile that leads to keys in 8 steps");
+  const std::optional<Credentials> keys = ReadCredentials(files, profile);
+  const bool has_role = !settings["role_arn"].empty();
+  // As in the SDKs, the keys of a source profile count even if it has a role too.
+  if (keys && (!has_role || depth > 0)) return *keys;
+  for (const char* key : {"credential_process", "sso_account_id", "mfa_serial"}) {
+    if (settings[key].empty()) continue;
+    return unusable(absl::StrCat("has ", key, ", which is not supported; pass its keys in the ",
+                                 "environment with `aws configure export-credentials`"));
+  }
+  if (!has_role) return depth == 0 ? UseMachineRole(permission, deadline) : unusable("has no keys");
+  std::string role = RoleParameters(settings["role_arn"], settings["role_session_name"]);
+  if (const std::string& file = settings["web_identity_token_file"]; !file.empty()) {
+    return AssumeWithWebIdentity(role, file, region, deadline);
+  }
+  if (const std::string& id = settings["external_id"]; !id.empty()) {
+    role += "&ExternalId=" + http::EncodeQueryComponent(id);
+  }
+  const std::string source = settings["source_profile"];
+  KONSUL_ASSIGN_OR_RETURN(const Credentials caller,
+                          settings["credential_source"].empty()
+                              ? UseProfile(files, source.empty() ? profile : source, depth + 1,
+                                           region, permission, deadline)
+                              : UseMachineRole("sts:AssumeRole", deadline));
+  return AssumeRole("AssumeRole", role, &caller, region, deadline);
+}
+
+absl::StatusOr<Credentials> Aws::UseMachineRole(absl::string_view permission, Instant deadline) {
   const absl::StatusOr<std::string> of_role = AskForRole(deadline);
   if (absl::IsCancelled(of_role.status())) return of_role.status();
   boost::system::error_code error;
   const boost::json::value answer = boost::json::parse(of_role.value_or(""), error);
-  found = {Member(answer, "AccessKeyId"), Member(answer, "SecretAccessKey"),
-           Member(answer, "Token")};
+  const Credentials found = {Member(answer, "AccessKeyId"), Member(answer, "SecretAccessKey"),
+                             Member(answer, "Token")};
   if (!found.secret_access_key.empty()) return found;
   return absl::UnavailableError(absl::StrCat(
       "there are no credentials for Amazon's cloud: give this machine a role that may ", permission,
@@ -230,7 +289,7 @@ absl::StatusOr<std::string> Aws::FindRegion(Instant deadline, const std::string&
       task.ok()) {
     KONSUL_ASSIGN_OR_RETURN(
         const http::Response response,
-        Ask(task->ToString(), http::Request::Make("GET", task->target), deadline));
+        AskLocal(task->ToString(), http::Request::Make("GET", task->target), deadline));
     boost::system::error_code error;
     // arn:aws:ecs:REGION:ACCOUNT:task/ID
     const std::vector<std::string> arn =
@@ -250,8 +309,15 @@ absl::StatusOr<std::vector<std::string>> Aws::Find(const Query& query, Instant d
   }
   Credentials credentials = query.credentials;
   if (credentials.secret_access_key.empty()) {
-    KONSUL_ASSIGN_OR_RETURN(credentials,
-                            FindCredentials(region, "ec2:DescribeInstances", deadline));
+    constexpr absl::string_view kPermission = "ec2:DescribeInstances";
+    absl::StatusOr<Credentials> found = FindCredentials(region, kPermission, deadline);
+    // An agent must not stop joining because of a profile that is meant for other programs.
+    if (absl::IsUnimplemented(found.status())) {
+      env_.logger.Warn("discovery", "using the role of the machine or container",
+                       {{"reason", found.status().message()}});
+      found = UseMachineRole(kPermission, deadline);
+    }
+    KONSUL_ASSIGN_OR_RETURN(credentials, std::move(found));
   }
   std::string url = query.endpoint;
   for (const char* name : {"AWS_ENDPOINT_URL_EC2", "AWS_ENDPOINT_URL"}) {

@@ -21,9 +21,9 @@
 namespace konsul::cloud {
 
 // Credentials are those of the query, or of the first place that has some: the environment
-// (AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN), a web identity, the shared file
-// (~/.aws/credentials, or AWS_SHARED_CREDENTIALS_FILE, with AWS_PROFILE), the role of this
-// container (AWS_CONTAINER_CREDENTIALS_RELATIVE_URI, _FULL_URI) or machine. AWS_ENDPOINT_URL_EC2,
+// (AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN), a web identity, the keys or role
+// of AWS_PROFILE (in ~/.aws/credentials and ~/.aws/config), the role of this container
+// (AWS_CONTAINER_CREDENTIALS_RELATIVE_URI, _FULL_URI) or machine. AWS_ENDPOINT_URL_EC2,
 // AWS_ENDPOINT_URL and AWS_EC2_METADATA_SERVICE_ENDPOINT lead elsewhere than to Amazon.
 class Aws {
  public:
@@ -50,10 +50,12 @@ class Aws {
                                    const std::string& url, const http::Request& request,
                                    Instant deadline);
 
+  // The default endpoint of a service.
+  static std::string UrlOf(absl::string_view service, absl::string_view region);
+
  private:
   friend class Bucket;
 
-  static std::string UrlOf(absl::string_view service, absl::string_view region);
   // `upload` replaces the body of the request; `sink` takes that of a response with status 200.
   absl::StatusOr<http::Response> Ask(absl::string_view url, http::Request request, Instant deadline,
                                      const http::Client::Upload* upload = nullptr,
@@ -61,11 +63,24 @@ class Aws {
   std::string Variable(const std::string& name) const;
   // What the machine is told of itself.
   absl::StatusOr<std::string> Metadata(const std::string& path, Instant deadline);
-  // The role of a pod: AWS_WEB_IDENTITY_TOKEN_FILE and AWS_ROLE_ARN.
-  absl::StatusOr<Credentials> AssumeRole(const std::string& region, Instant deadline);
-  // `permission` is named in the error.
+  // A request to a service of this machine or container, which no proxy can reach.
+  absl::StatusOr<http::Response> AskLocal(absl::string_view url, const http::Request& request,
+                                          Instant deadline);
+  // An "AssumeRole" action of STS. It is signed if there are `credentials`.
+  absl::StatusOr<Credentials> AssumeRole(const std::string& action, const std::string& parameters,
+                                         const Credentials* credentials, const std::string& region,
+                                         Instant deadline);
+  absl::StatusOr<Credentials> AssumeWithWebIdentity(const std::string& role,
+                                                    const std::string& token_file,
+                                                    const std::string& region, Instant deadline);
+  // `permission` is named in the error. Unimplemented if the profile cannot be used.
   absl::StatusOr<Credentials> FindCredentials(const std::string& region,
                                               absl::string_view permission, Instant deadline);
+  // Likewise. `depth` counts the profiles that have led here by source_profile.
+  absl::StatusOr<Credentials> UseProfile(const std::string& files, const std::string& profile,
+                                         int depth, const std::string& region,
+                                         absl::string_view permission, Instant deadline);
+  absl::StatusOr<Credentials> UseMachineRole(absl::string_view permission, Instant deadline);
   // As a container is told them, or a machine.
   absl::StatusOr<std::string> AskForRole(Instant deadline);
   // A `fallback` is used instead of querying the metadata service.

@@ -45,11 +45,57 @@ absl::Status FindInGoogle(const Web& web, record::Texts options, Instant deadlin
     }
     return absl::OkStatus();
   };
+  // A machine's other fields can take 512 KB. The API can filter by label, but not by network tag.
+  std::string query =
+      "?returnPartialSuccess=true&fields=" +
+      http::EncodeQueryComponent(
+          "items/*/instances(status,tags/items,labels,networkInterfaces/networkIP),nextPageToken");
+  if (!label.empty()) {
+    query += "&filter=" + http::EncodeQueryComponent(
+                              absl::StrCat("labels.", label, " eq ", options["label_value"]));
+  }
   return OAuthApi::Google(web, options)
       .List(absl::StrCat(Or(options["endpoint"], "https://compute.googleapis.com"),
-                         "/compute/v1/projects/", project,
-                         "/aggregated/instances?returnPartialSuccess=true"),
+                         "/compute/v1/projects/", project, "/aggregated/instances", query),
             deadline, visit);
+}
+
+void AddAddressesOf(JsonView card, Addresses& found) {
+  for (const JsonView each : card["properties"]["ipConfigurations"].List()) {
+    found.push_back(each["properties"]["privateIPAddress"].Text());
+  }
+}
+
+// `group` is the ID of a resource group.
+absl::Status FindInScaleSet(OAuthApi& azure, const std::string& url, const std::string& group,
+                            const std::string& name, Instant deadline, Addresses& found) {
+  const std::string set = group + "/providers/Microsoft.Compute/virtualMachineScaleSets/" + name;
+  const absl::Status uniform = azure.List(url + set + "/networkInterfaces?api-version=2018-10-01",
+                                          deadline, [&](JsonView page) {
+                                            for (const JsonView card : page["value"].List())
+                                              AddAddressesOf(card, found);
+                                            return absl::OkStatus();
+                                          });
+  const bool may_be_flexible = found.empty() && (uniform.ok() || absl::IsNotFound(uniform));
+  if (!may_be_flexible) return uniform;
+  // In Flexible mode, the members are ordinary machines with their own interfaces.
+  const auto visit = [&](JsonView page) -> absl::Status {
+    for (const JsonView machine : page["value"].List()) {
+      for (const JsonView link :
+           machine.At("/properties/networkProfile/networkInterfaces").List()) {
+        KONSUL_ASSIGN_OR_RETURN(const auto card,
+                                azure.GetResource(url, link["id"].Text(), "2023-09-01", deadline));
+        AddAddressesOf(JsonView(card), found);
+      }
+    }
+    return absl::OkStatus();
+  };
+  const absl::Status flexible = azure.List(
+      url + group + "/providers/Microsoft.Compute/virtualMachines?api-version=2024-07-01&$filter=" +
+          http::EncodeQueryComponent("'virtualMachineScaleSet/id' eq '" + set + "'"),
+      deadline, visit);
+  if (!flexible.ok()) return Annotate(flexible, "cannot list the machines of a Flexible scale set");
+  return found.empty() ? uniform : absl::OkStatus();
 }
 
 absl::Status FindInAzure(const Web& web, record::Texts options, Instant deadline,
@@ -60,29 +106,26 @@ absl::Status FindInAzure(const Web& web, record::Texts options, Instant deadline
     return absl::InvalidArgumentError(
         "provider=azure needs subscription_id or ARM_SUBSCRIPTION_ID");
   }
-  KONSUL_ASSIGN_OR_RETURN(std::string url, OAuthApi::AzureUrl(web, options));
-  absl::StrAppend(&url, "/subscriptions/", subscription);
-  const std::string tag = options["tag_name"];
+  KONSUL_ASSIGN_OR_RETURN(const std::string url, OAuthApi::AzureUrl(web, options));
+  OAuthApi azure = OAuthApi::Azure(web, options);
+  const std::string scope = "/subscriptions/" + subscription, tag = options["tag_name"];
   if (tag.empty()) {
-    absl::StrAppend(&url, "/resourceGroups/", options["resource_group"],
-                    "/providers/Microsoft.Compute/virtualMachineScaleSets/",
-                    options["vm_scale_set"], "/networkInterfaces?api-version=2018-10-01");
-  } else {
-    url += "/providers/Microsoft.Network/networkInterfaces?api-version=2023-09-01";
+    return FindInScaleSet(azure, url, scope + "/resourceGroups/" + options["resource_group"],
+                          options["vm_scale_set"], deadline, found);
   }
-  return OAuthApi::Azure(web, options).List(url, deadline, [&](JsonView page) {
+  const auto visit = [&](JsonView page) {
     for (const JsonView card : page["value"].List()) {
       // Azure ignores the case of a tag's name, but not of its value.
-      bool selected = tag.empty();
+      bool selected = false;
       for (const auto& [name, value] : card["tags"].Members())
         selected |= absl::EqualsIgnoreCase(name, tag) && value.Text() == options["tag_value"];
-      if (!selected) continue;
-      for (const JsonView each : card["properties"]["ipConfigurations"].List()) {
-        found.push_back(each["properties"]["privateIPAddress"].Text());
-      }
+      if (selected) AddAddressesOf(card, found);
     }
     return absl::OkStatus();
-  });
+  };
+  return azure.List(
+      url + scope + "/providers/Microsoft.Network/networkInterfaces?api-version=2023-09-01",
+      deadline, visit);
 }
 
 // Pods that are not ready count too: a server becomes ready only after it has joined.

@@ -104,6 +104,35 @@ absl::StatusOr<AzureCloud> AzureCloudOf(const std::string& name) {
       "environment is AzurePublicCloud, AzureUSGovernmentCloud or AzureChinaCloud");
 }
 
+// App Service and Container Apps name their own endpoint; machines use the metadata service.
+absl::StatusOr<json::value> UseManagedIdentity(const Web& web, const AzureCloud& cloud,
+                                               const std::string& client, Instant deadline) {
+  http::Request request;
+  std::string url = web.Variable("IDENTITY_ENDPOINT");
+  if (url.empty()) {
+    request.headers.Set("Metadata", "true");
+    url = web.Variable("AZURE_POD_IDENTITY_AUTHORITY_HOST", "http://169.254.169.254") +
+          "/metadata/identity/oauth2/token?api-version=2018-02-01";
+    deadline = std::min(deadline, web.env.After(kMetadataTimeout));
+  } else if (const std::string secret = web.Variable("IDENTITY_HEADER"); !secret.empty()) {
+    request.headers.Set("X-IDENTITY-HEADER", secret);
+    url += "?api-version=2019-08-01";
+  } else {
+    return absl::FailedPreconditionError(
+        "IDENTITY_ENDPOINT without IDENTITY_HEADER, as on Azure Arc, is not supported; set "
+        "AZURE_TENANT_ID, AZURE_CLIENT_ID and AZURE_CLIENT_SECRET");
+  }
+  absl::StrAppend(&url, "&resource=", http::EncodeQueryComponent(cloud.management), "%2F");
+  if (!client.empty()) url += "&client_id=" + http::EncodeQueryComponent(client);
+  return web.Direct().Json(url, request, deadline);
+}
+
+// App Service reports only the time of expiry.
+Duration LifetimeOf(JsonView grant, WallTime now) {
+  if (grant["expires_in"]) return 1s * grant["expires_in"].Count();
+  return 1s * std::max<int64_t>(grant["expires_on"].Count() - now.ns / 1'000'000'000, 0);
+}
+
 absl::StatusOr<json::value> LogInToAzure(const Web& web, record::Texts options, Instant deadline) {
   const auto setting = [&](const char* option, const std::string& variable) {
     if (!options[option].empty()) return options[option];
@@ -114,16 +143,7 @@ absl::StatusOr<json::value> LogInToAzure(const Web& web, record::Texts options, 
   const std::string client = setting("client_id", "CLIENT_ID");
   const std::string secret = setting("secret_access_key", "CLIENT_SECRET");
   const std::string token_file = web.Variable("AZURE_FEDERATED_TOKEN_FILE");
-  if (secret.empty() && token_file.empty()) {
-    http::Request request;
-    request.headers.Set("Metadata", "true");
-    return web.Json(
-        absl::StrCat(web.Variable("AZURE_POD_IDENTITY_AUTHORITY_HOST", "http://169.254.169.254"),
-                     "/metadata/identity/oauth2/token?api-version=2018-02-01&resource=",
-                     http::EncodeQueryComponent(cloud.management), "%2F",
-                     client.empty() ? "" : "&client_id=" + http::EncodeQueryComponent(client)),
-        request, std::min(deadline, web.env.After(kMetadataTimeout)));
-  }
+  if (secret.empty() && token_file.empty()) return UseManagedIdentity(web, cloud, client, deadline);
   std::vector<http::QueryParameter> fields = {
       {"grant_type", "client_credentials"},
       {"client_id", client},
@@ -153,7 +173,7 @@ absl::StatusOr<std::string> OAuthApi::GoogleMetadata(const Web& web, const std::
   request.headers.Set("Metadata-Flavor", "Google");
   deadline = std::min(deadline, web.env.After(kMetadataTimeout));
   return web.Retry("Google's metadata service", deadline,
-                   [&] { return web.Send(url, request, deadline); });
+                   [&] { return web.Direct().Send(url, request, deadline); });
 }
 
 OAuthApi OAuthApi::Google(const Web& web, record::Texts options) {
@@ -192,7 +212,7 @@ absl::StatusOr<json::value> OAuthApi::Get(const std::string& url, Instant deadli
       const absl::StatusOr<json::value> grant = login_(deadline);
       if (!grant.ok()) return Annotate(grant.status(), "cannot get an access token");
       token_ = JsonView(*grant)["access_token"].Text();
-      renew_at_ = web_.env.After(1s * JsonView(*grant)["expires_in"].Count() / 2);
+      renew_at_ = web_.env.After(LifetimeOf(JsonView(*grant), web_.env.clock.WallNow()) / 2);
     }
     http::Request request;
     request.headers.Set("Authorization", "Bearer " + token_);
@@ -201,6 +221,16 @@ absl::StatusOr<json::value> OAuthApi::Get(const std::string& url, Instant deadli
     renew_at_ = Instant::Past();
     if (renews) return page;
   }
+}
+
+absl::StatusOr<json::value> OAuthApi::GetResource(const std::string& endpoint,
+                                                  const std::string& id,
+                                                  absl::string_view api_version, Instant deadline) {
+  // Anything else would change the host, which gets the token.
+  if (!id.starts_with('/')) return absl::UnavailableError("Azure returned a malformed resource ID");
+  absl::StatusOr<json::value> resource =
+      Get(absl::StrCat(endpoint, id, "?api-version=", api_version), deadline);
+  return absl::IsNotFound(resource.status()) ? json::value() : resource;
 }
 
 absl::Status OAuthApi::List(const std::string& url, Instant deadline,

@@ -31,6 +31,9 @@ class OAuthApi {
   // Calls `visit` with each page of a listing. Renews the token when it expires.
   absl::Status List(const std::string& url, Instant deadline,
                     absl::FunctionRef<absl::Status(record::JsonView page)> visit);
+  // An Azure resource, by an ID from a response; null if it has been deleted.
+  absl::StatusOr<boost::json::value> GetResource(const std::string& endpoint, const std::string& id,
+                                                 absl::string_view api_version, Instant deadline);
 
  private:
   // Returns the response of a token endpoint.

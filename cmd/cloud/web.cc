@@ -11,6 +11,7 @@
 #include "core/base/status.h"
 #include "core/env/backoff.h"
 #include "core/record/json_reader.h"
+#include "net/egress/route.h"
 
 namespace konsul::cloud {
 
@@ -19,18 +20,20 @@ absl::StatusOr<http::Response> Web::Send(absl::string_view url, const http::Requ
                                          const Sink& sink) const {
   constexpr size_t kBodyBytesMax = 32 << 20;
   KONSUL_ASSIGN_OR_RETURN(const agent::Url place, agent::Url::Parse(url));
+  egress::Route route(env.network, surroundings.proxies, place.is_secure);
+  const http::Request routed = route.Prepare(request, place.endpoint, place.host);
   std::unique_ptr<env::Network> secure;
   if (place.is_secure) {
     const env::Tls::Peer peer = {.name = place.endpoint.host};
-    secure = ca_pem.empty() ? tls.Over(env.network, peer) : tls.OverWith(env.network, peer, ca_pem);
+    secure = ca_pem.empty() ? tls.Over(route, peer) : tls.OverWith(route, peer, ca_pem);
   }
   http::Client::Options options{.host = place.host};
   options.limits.body_bytes_max = kBodyBytesMax;
-  http::Client client({env.clock, secure == nullptr ? env.network : *secure, env.disk, env.random,
+  http::Client client({env.clock, secure == nullptr ? route : *secure, env.disk, env.random,
                        env.secrets, env.scheduler, env.logger},
                       place.endpoint, options);
-  if (upload == nullptr && !sink) return client.Do(request, deadline);
-  KONSUL_ASSIGN_OR_RETURN(http::Response response, client.Begin(request, deadline, upload));
+  if (upload == nullptr && !sink) return client.Do(routed, deadline);
+  KONSUL_ASSIGN_OR_RETURN(http::Response response, client.Begin(routed, deadline, upload));
   for (bool more = true; more && response.body.size() < kBodyBytesMax;) {
     KONSUL_ASSIGN_OR_RETURN(more, client.ReadBody(response.body, deadline));
     if (sink && response.status == 200)
@@ -79,6 +82,12 @@ absl::StatusOr<boost::json::value> Web::Json(const std::string& url, http::Reque
   absl::StatusOr<boost::json::value> value = record::ParseJson(body);
   if (value.ok() && value->is_object()) return value;
   return absl::UnavailableError(absl::StrCat(shown, " returned no JSON object"));
+}
+
+Web Web::Direct() const {
+  Web direct = *this;
+  direct.surroundings.proxies = {};
+  return direct;
 }
 
 std::string Web::Variable(const std::string& name, absl::string_view fallback) const {

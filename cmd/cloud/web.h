@@ -15,6 +15,7 @@
 #include "core/env/env.h"
 #include "core/env/tls.h"
 #include "core/http/message.h"
+#include "net/egress/proxies.h"
 #include "net/http/client.h"
 
 namespace konsul::cloud {
@@ -24,6 +25,7 @@ struct Surroundings {
   std::function<std::optional<std::string>(const std::string& name)> variable;
   // Suspends.
   std::function<std::optional<std::string>(const std::string& path)> file;
+  egress::Proxies proxies = {};
 };
 
 // A value. `env` dials hosts by name, and `tls` outlives it.
@@ -32,8 +34,8 @@ struct Web {
   using Sink = std::function<absl::Status(absl::string_view bytes)>;
   static constexpr size_t kPagesMax = 10'000;  // of one listing
 
-  // Sends `request` to the server of `url`. Any status is OK. `upload` replaces the request's body,
-  // and `sink` takes that of a response with status 200.
+  // Sends `request` to the server of `url`, or to its proxy. Any status is OK. `upload` replaces
+  // the request's body, and `sink` takes that of a response with status 200.
   absl::StatusOr<http::Response> Send(absl::string_view url, const http::Request& request,
                                       Instant deadline,
                                       const http::Client::Upload* upload = nullptr,
@@ -47,6 +49,8 @@ struct Web {
   // The same for a request to `url`, whose path and query it takes, and a response in JSON.
   absl::StatusOr<boost::json::value> Json(const std::string& url, http::Request request,
                                           Instant deadline) const;
+  // A copy that uses no proxy, for the metadata and credential services of this machine.
+  Web Direct() const;
   // The value of an environment variable, unless it is empty.
   std::string Variable(const std::string& name, absl::string_view fallback = "") const;
 

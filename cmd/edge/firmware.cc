@@ -5,6 +5,7 @@
 #include "absl/strings/escaping.h"
 #include "core/agent/url.h"
 #include "core/base/status.h"
+#include "net/egress/route.h"
 #include "net/http/client.h"
 
 namespace konsul::edge {
@@ -133,8 +134,9 @@ absl::Status Firmware::Download(env::File& file, const std::string& text) {
   for (int redirects = 0; redirects <= kRedirectsMax; ++redirects) {
     if (url.is_secure && tls_ == nullptr)
       return absl::UnimplementedError("this node has no TLS client");
-    const auto secure = url.is_secure ? tls_->Over(env_.network, {url.endpoint.host}) : nullptr;
-    const env::Env over{env_.clock,   secure == nullptr ? env_.network : *secure,
+    egress::Route route(env_.network, proxies_, url.is_secure);
+    const auto secure = url.is_secure ? tls_->Over(route, {url.endpoint.host}) : nullptr;
+    const env::Env over{env_.clock,   secure == nullptr ? route : *secure,
                         env_.disk,    env_.random,
                         env_.secrets, env_.scheduler,
                         env_.logger};
@@ -143,8 +145,9 @@ absl::Status Firmware::Download(env::File& file, const std::string& text) {
         {.limits = {.body_bytes_max = kFileBytesMax, .lenient = true}, .host = url.host});
     auto request = http::Request::Make("GET", url.target);
     if (offset > 0) request.headers.Set("Range", absl::StrCat("bytes=", offset, "-"));
-    KONSUL_ASSIGN_OR_RETURN(const http::Response response,
-                            client.Begin(request, env_.After(kStallTimeout)));
+    KONSUL_ASSIGN_OR_RETURN(
+        const http::Response response,
+        client.Begin(route.Prepare(request, url.endpoint, url.host), env_.After(kStallTimeout)));
     if (const auto location = response.headers.Get("Location");
         location && response.status / 100 == 3) {
       KONSUL_ASSIGN_OR_RETURN(url, url.Resolve(*location));

@@ -7,6 +7,7 @@
 #include "cmd/edge/devices.h"
 #include "core/env/backoff.h"
 #include "core/env/tls.h"
+#include "net/egress/proxies.h"
 
 namespace konsul::edge {
 
@@ -19,8 +20,9 @@ class Firmware {
   };
 
   // Downloads leave `reserve_bytes` free for the journal. `tls` may be null.
-  Firmware(const env::Env& env, const Devices& devices, env::Tls* tls, uint64_t reserve_bytes)
-      : env_(env), devices_(devices), tls_(tls), reserve_bytes_(reserve_bytes) {}
+  Firmware(const env::Env& env, const Devices& devices, env::Tls* tls,
+           const egress::Proxies& proxies, uint64_t reserve_bytes)
+      : env_(env), devices_(devices), tls_(tls), proxies_(proxies), reserve_bytes_(reserve_bytes) {}
 
   // Downloads the files of this node's rollouts, and removes others. Suspends until it is
   // cancelled.
@@ -49,6 +51,7 @@ class Firmware {
   const env::Env env_;
   const Devices& devices_;
   env::Tls* const tls_;
+  const egress::Proxies& proxies_;
   const uint64_t reserve_bytes_;
   std::map<std::string, Slot> slots_;  // by SHA-256
 };

@@ -193,8 +193,8 @@ class EdgeNode {
   }
 
   absl::StatusOr<http::Response> PostOtlp(const telemetry::Destination& to, http::Request request) {
-    auto response = node::FetchUrl(env_, options_.tls, to.url, to.ca_pem, std::move(request),
-                                   64 << 10, to.timeout);
+    auto response = node::FetchUrl(env_, options_.tls, options_.proxies, to.url, to.ca_pem,
+                                   std::move(request), 64 << 10, to.timeout);
     // Only a bad batch is dropped: a wrong URL or key must not empty the queue.
     const int status = response.ok() ? response->status : 200;
     otlp_error_ = !response.ok()      ? "OTLP: the receiver is unreachable"
@@ -231,7 +231,8 @@ class EdgeNode {
       {options_.otlp}, {{"service.name", "konsul-edge"}, {"service.instance.id", name_}}};
   const telemetry::Means otlp_means_{std::bind_front(&EdgeNode::PostOtlp, this)};
   telemetry::Channel otlp_{env_, otlp_options_, otlp_means_, telemetry::kMetrics};
-  Firmware firmware_{env_, devices_, options_.tls, 2 * options_.broker.queue_bytes};
+  Firmware firmware_{env_, devices_, options_.tls, options_.proxies,
+                     2 * options_.broker.queue_bytes};
   Hawkbit hawkbit_{env_, journal_, devices_, firmware_, options_.server_tls != nullptr};
 
   server::NoServer cluster_{{NodeId(1), name_, options_.address}};

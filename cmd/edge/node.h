@@ -6,6 +6,7 @@
 #include "core/env/names.h"
 #include "core/env/tls.h"
 #include "core/telemetry/options.h"
+#include "net/egress/proxies.h"
 #include "net/mqtt/connection.h"
 
 namespace konsul::edge {
@@ -24,6 +25,7 @@ struct Options {
   env::Network* bridge_network = nullptr;
   telemetry::Destination otlp;
   std::vector<std::string> otlp_filters;
+  egress::Proxies proxies;  // for OTLP and firmware downloads
   uint64_t segment_bytes = 4 << 20;
 
   env::Names* names = nullptr;

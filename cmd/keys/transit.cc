@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <boost/json.hpp>
+#include <cstdlib>
 #include <memory>
 #include <vector>
 
@@ -12,13 +13,15 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
-#include "cmd/client/address.h"
 #include "cmd/client/client_world.h"
+#include "cmd/client/system_names.h"
 #include "cmd/client/tls_network.h"
 #include "cmd/flags/read_file.h"
 #include "core/base/status.h"
 #include "core/client/vault.h"
+#include "core/env/named_network.h"
 #include "core/record/json_view.h"
+#include "net/egress/route.h"
 #include "net/http/client.h"
 
 namespace konsul::keys {
@@ -41,17 +44,20 @@ std::vector<std::string> MountOf(const Vault& vault) {
 
 absl::StatusOr<http::Response> Exchange(const env::Env& env, const Vault& vault,
                                         const client::VaultUrl& url, const http::Request& request) {
-  KONSUL_ASSIGN_OR_RETURN(const auto endpoint, client::ResolveHttpAddress(url.server.ToString()));
+  client::SystemNames names;
+  env::NamedNetwork named(env.clock, env.network, names);
+  egress::Route route(named, egress::Proxies::Read(std::getenv), url.secure);
+  const auto on = [&](env::Network& network) -> env::Env {
+    return {env.clock, network, env.disk, env.random, env.secrets, env.scheduler, env.logger};
+  };
   std::shared_ptr<env::Network> tls;
   if (url.secure) {
     KONSUL_ASSIGN_OR_RETURN(
-        tls, client::MakeTlsNetwork(env, {.ca_file = vault.ca_file}, url.server.host));
+        tls, client::MakeTlsNetwork(on(route), {.ca_file = vault.ca_file}, url.server.host));
   }
-  http::Client connection({env.clock, url.secure ? *tls : env.network, env.disk, env.random,
-                           env.secrets, env.scheduler, env.logger},
-                          endpoint,
+  http::Client connection(on(url.secure ? *tls : route), url.server,
                           {.limits = {.body_bytes_max = kVaultBytesMax}, .host = url.host});
-  return connection.Do(request, env.After(kVaultTimeout));
+  return connection.Do(route.Prepare(request, url.server, url.host), env.After(kVaultTimeout));
 }
 
 struct DataKey {

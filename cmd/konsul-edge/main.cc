@@ -1,4 +1,5 @@
 // konsul-edge: runs an edge node (cmd/edge) on this machine.
+#include <cstdlib>
 #include <iostream>
 
 #include "cmd/konsul-edge/settings.h"
@@ -67,6 +68,7 @@ absl::Status Serve(reactor::RealWorld& world, const env::Env& machine, Settings&
   options.version = KONSUL_VERSION;
   options.names = &names;
   options.tls = client.get();
+  options.proxies = egress::Proxies::Read(std::getenv);
   options.bridge_network = bridge_network.get();
   // The journal must not run out of descriptors.
   options.broker.connections_max =

@@ -23,12 +23,12 @@
 #include "cmd/agent/security_settings.h"
 #include "cmd/agent/tables_seal.h"
 #include "cmd/agent/watched_files.h"
-#include "cmd/cloud/join.h"
 #include "cmd/flags/read_file.h"
 #include "cmd/konsul/agent_limit.h"
 #include "cmd/konsul/chaos.h"
 #include "cmd/konsul/identity.h"
 #include "cmd/konsul/security.h"
+#include "cmd/konsul/server_search.h"
 #include "cmd/konsul/service_manager.h"
 #include "cmd/node/agent.h"
 #include "cmd/node/node.h"
@@ -36,7 +36,7 @@
 #include "core/catalog/alive.h"
 #include "core/env/named_network.h"
 #include "core/fiber/scheduler.h"
-#include "net/reactor/address.h"
+#include "net/egress/proxies.h"
 #include "net/reactor/io_threads.h"
 #include "net/reactor/names.h"
 #include "net/reactor/programs.h"
@@ -93,6 +93,7 @@ node::Options NodeOptions(const Config& config, const env::Env& env) {
   AddSecurityOptions(config, options);
   options.settings.Set(config.encryption_keys);
   options.settings.Set(config.telemetry);
+  options.settings.Set(egress::Proxies::Read(std::getenv));
   options.name = config.node_name;
   options.node_id = config.node_id;
   options.watches = config.watches;
@@ -181,32 +182,11 @@ node::Options NodeOptions(const Config& config, const env::Env& env) {
   return options;
 }
 
-// Expands the clouds and host names of -retry-join; null: there are none. Dialing a name reaches
-// only its first live address, which may be this server's own.
-node::FindServers ServersToJoin(const Config& config, const cloud::Web& web, env::Names& names) {
-  std::vector<env::Endpoint> named = config.retry_join;
-  std::erase_if(named, [](const auto& each) { return reactor::ToSocketAddress(each).ok(); });
-  if (named.empty() && config.retry_join_clouds.empty()) return nullptr;
-  return [&, named](Instant deadline) -> absl::StatusOr<std::vector<env::Endpoint>> {
-    std::vector<env::Endpoint> servers;
-    for (const env::Endpoint& each : named) {
-      for (std::string& address :
-           names.Find(each.host, deadline).value_or(std::vector<std::string>())) {
-        servers.push_back({std::move(address), each.port});
-      }
-    }
-    std::erase(servers, config.ServerAddress());
-    std::erase(servers, env::Endpoint{config.advertise_addr, config.server_port});
-    for (const cloud::Query& query : config.retry_join_clouds) {
-      KONSUL_ASSIGN_OR_RETURN(std::vector<std::string> found,
-                              cloud::FindServers(web, query, deadline));
-      std::erase(found, config.advertise_addr);
-      for (std::string& address : found) {
-        servers.push_back({std::move(address), config.server_port});
-      }
-    }
-    return servers;
-  };
+ServerSearch::Entries LanEntries(const Config& config) {
+  return {.hosts = config.retry_join,
+          .clouds = config.retry_join_clouds,
+          .cloud_port = config.server_port,
+          .own = {config.ServerAddress(), {config.advertise_addr, config.server_port}}};
 }
 
 // One wish to stop may come as several signals: Ctrl-C reaches all processes of a terminal, and
@@ -327,17 +307,8 @@ absl::Status Start(const Config& config, const ConfigLoader& reload, reactor::Re
   options.read_password = [&](const std::string& path) {
     return world.io_pool().Run([&] { return flags::ReadFile(path, 4096); });
   };
-  const cloud::Web web = {env, security->client(), {.variable = Variable, .file = read}};
-  options.find_servers = ServersToJoin(config, web, names);
-  options.wan.find = [&](Instant deadline) -> absl::StatusOr<std::vector<env::Endpoint>> {
-    std::vector<env::Endpoint> servers;
-    for (const cloud::Query& query : config.retry_join_wan_clouds) {
-      KONSUL_ASSIGN_OR_RETURN(std::vector<std::string> found,
-                              cloud::FindServers(web, query, deadline));
-      for (std::string& address : found) servers.push_back({std::move(address), 8302});
-    }
-    return servers;
-  };
+  const cloud::Web web = {
+      env, security->client(), {Variable, read, options.settings.Get<egress::Proxies>()}};
   reactor::RealPrograms programs(world.reactor(), world.io_pool());
   if (config.enable_script_checks || config.enable_local_script_checks) {
     options.programs = &programs;
@@ -356,6 +327,10 @@ absl::Status Start(const Config& config, const ConfigLoader& reload, reactor::Re
   const bool has_tables = config.server && !options.tables_path.empty();
   if (has_tables) options.boot_id = UnsealTables(options.tables_path, env.random.Fork("tables"));
   world.Run([&] {
+    ServerSearch lan(web, names, LanEntries(config));
+    ServerSearch wan(web, names, {config.retry_join_wan, config.retry_join_wan_clouds, 8302});
+    options.find_servers = lan.Finder();
+    options.wan.find = wan.Finder();
     result = RunNode(world, env, process, options, config, faulty);
     if (faulty != nullptr) faulty->Stop();
   });

@@ -1,6 +1,7 @@
 #include "cmd/konsulctl/template_vault.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <utility>
 
 #include "absl/cleanup/cleanup.h"
@@ -70,6 +71,9 @@ void TemplateVault::Start() {
   if (auto* const machine = dynamic_cast<client::RealHost*>(&host_)) {
     names_ = machine->MakeNames();
     named_ = std::make_unique<env::NamedNetwork>(env_.clock, env_.network, *names_);
+    const egress::Proxies proxies = egress::Proxies::Read(std::getenv);
+    http_route_ = std::make_unique<egress::Route>(*named_, proxies, false);
+    https_route_ = std::make_unique<egress::Route>(*named_, proxies, true);
   }
   const bool has_file = !options_.token_file.empty();
   if (options_.renew_token.value_or(!has_file) &&
@@ -236,7 +240,8 @@ absl::StatusOr<json::value> TemplateVault::Send(client::VaultRequest request) {
 absl::StatusOr<http::Response> TemplateVault::Exchange(const client::VaultUrl& url,
                                                        http::Request request) {
   env::Endpoint server = url.server;
-  env::Network* network = named_.get();
+  egress::Route* const route = url.secure ? https_route_.get() : http_route_.get();
+  env::Network* network = route;
   std::shared_ptr<env::Network> tls;  // another fiber may replace `tls_`
   if (absl::string_view path = options_.address;
       absl::ConsumePrefix(&path, "unix://") && url.host == "localhost") {
@@ -253,6 +258,7 @@ absl::StatusOr<http::Response> TemplateVault::Exchange(const client::VaultUrl& u
     network = tls.get();
   }
   request.headers.Set("User-Agent", options_.user_agent);
+  if (route != nullptr) request = route->Prepare(std::move(request), server, url.host);
   http::Client connection(OnNetwork(env_, network), server,
                           {.limits = {.body_bytes_max = kVaultResponseBytesMax}});
   return connection.Do(request, env_.After(kVaultTimeout));

@@ -12,6 +12,7 @@
 #include "cmd/konsulctl/template_secret.h"
 #include "core/env/names.h"
 #include "core/fiber/mutex.h"
+#include "net/egress/route.h"
 
 namespace konsul::ctl {
 
@@ -51,8 +52,9 @@ class TemplateVault {
   const VaultOptions& options_;
   env::Random random_;
   std::unique_ptr<env::Names> names_;
-  std::unique_ptr<env::Network> named_;  // null if the host resolves no names
-  std::shared_ptr<env::Network> tls_;    // for `tls_host_`, until `tls_reload_at_`
+  std::unique_ptr<env::Network> named_;                      // null if the host resolves no names
+  std::unique_ptr<egress::Route> http_route_, https_route_;  // over `named_`, or null
+  std::shared_ptr<env::Network> tls_;  // for `tls_host_`, until `tls_reload_at_`
   std::string tls_host_;
   Instant tls_reload_at_ = Instant::Past();
   int requests_ = 0;

@@ -2,6 +2,7 @@
 
 #include "core/agent/url.h"
 #include "core/base/status.h"
+#include "net/egress/route.h"
 #include "net/http/client.h"
 #include "net/http2/health.h"
 
@@ -33,27 +34,42 @@ agent::Fetch FetchWith(const env::Env& env) {
   };
 }
 
-absl::StatusOr<http::Response> FetchUrl(const env::Env& env, env::Tls* tls, const std::string& text,
+absl::StatusOr<http::Response> FetchOutside(
+    const env::Env& env, const egress::Proxies& proxies, const env::Endpoint& server,
+    const std::function<std::unique_ptr<env::Network>(env::Network&)>& encrypt,
+    const http::Request& request, size_t body_max, Instant deadline) {
+  egress::Route route(env.network, proxies, encrypt != nullptr);
+  if (encrypt) return FetchWith(env)(*encrypt(route), server, request, body_max, deadline);
+  return FetchWith(env)(route, server,
+                        route.Prepare(request, server, request.headers.Get("Host").value_or("")),
+                        body_max, deadline);
+}
+
+absl::StatusOr<http::Response> FetchUrl(const env::Env& env, env::Tls* tls,
+                                        const egress::Proxies& proxies, const std::string& text,
                                         const std::string& ca_pem, http::Request request,
                                         size_t body_max, Duration timeout) {
   KONSUL_ASSIGN_OR_RETURN(const agent::Url url, agent::Url::Parse(text));
   const bool grpc = request.headers.Get("Content-Type") == "application/grpc";
-  std::unique_ptr<env::Network> secure;
+  std::function<std::unique_ptr<env::Network>(env::Network&)> encrypt;
   if (url.is_secure) {
     if (tls == nullptr) return absl::UnimplementedError("this node has no TLS client");
-    const env::Tls::Peer peer{.name = url.endpoint.host, .protocol = grpc ? "h2" : "http/1.1"};
-    secure =
-        ca_pem.empty() ? tls->Over(env.network, peer) : tls->OverWith(env.network, peer, ca_pem);
+    encrypt = [&](env::Network& network) {
+      const env::Tls::Peer peer{.name = url.endpoint.host, .protocol = grpc ? "h2" : "http/1.1"};
+      return ca_pem.empty() ? tls->Over(network, peer) : tls->OverWith(network, peer, ca_pem);
+    };
   }
   request.target = url.target;
   if (grpc) {
-    KONSUL_RETURN_IF_ERROR(http2::CallGrpc(On(secure == nullptr ? env.network : *secure, env),
+    // HTTP/2 needs a tunnel even without TLS.
+    egress::Route tunnel(env.network, proxies, true);
+    const std::unique_ptr<env::Network> secure = encrypt ? encrypt(tunnel) : nullptr;
+    KONSUL_RETURN_IF_ERROR(http2::CallGrpc(On(secure == nullptr ? tunnel : *secure, env),
                                            url.endpoint, url.host, request, env.After(timeout)));
     return http::Response();
   }
   request.headers.Set("Host", url.host);
-  return FetchWith(env)(secure == nullptr ? env.network : *secure, url.endpoint, request, body_max,
-                        env.After(timeout));
+  return FetchOutside(env, proxies, url.endpoint, encrypt, request, body_max, env.After(timeout));
 }
 
 agent::AskGrpc AskGrpcWith(const env::Env& env) {

@@ -18,9 +18,11 @@ namespace {
 constexpr Duration kFetchTimeout = 10s;
 constexpr size_t kFetchBytesMax = 1 << 20;
 
-acl::Fetch FetchFromProvider(const env::Env& env, env::Tls* tls) {
-  return [env, tls](const std::string& url, const std::string& ca_pem, http::Request request) {
-    return FetchUrl(env, tls, url, ca_pem, std::move(request), kFetchBytesMax, kFetchTimeout);
+acl::Fetch FetchFromProvider(const env::Env& env, const Options& options) {
+  return [env, tls = options.tls, proxies = options.settings.Get<egress::Proxies>()](
+             const std::string& url, const std::string& ca_pem, http::Request request) {
+    return FetchUrl(env, tls, proxies, url, ca_pem, std::move(request), kFetchBytesMax,
+                    kFetchTimeout);
   };
 }
 
@@ -42,7 +44,7 @@ rpc::Options RpcOptionsOf(const Options& options, bool is_server) {
 }
 
 acl::Runtime::Options RuntimeOptionsOf(const env::Env& env, const Options& options) {
-  return {.fetch = FetchFromProvider(env, options.tls),
+  return {.fetch = FetchFromProvider(env, options),
           .policy_files = options.policy_files,
           .tls = options.node_tls,
           .signs_agents = options.signs_agents,

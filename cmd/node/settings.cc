@@ -23,7 +23,7 @@ namespace konsul::node {
 namespace {
 
 ca::Runtime::Context CaContextOf(api::Node& node, const Options& options) {
-  return {.fetch = FetchWith(node.env),
+  return {.fetch = std::bind_front(FetchOutside, node.env, options.settings.Get<egress::Proxies>()),
           .domain = absl::AsciiStrToLower(absl::StripSuffix(options.dns.domain, ".")),
           .primary =
               [&node] {
@@ -52,9 +52,10 @@ api::RuntimeSettings SettingsOf(api::Node& node, const Options& options, RoleMea
   settings.Set(options.mesh);
   settings.Set(CaContextOf(node, options));
   settings.Set(cluster::MetricSources{std::move(means.store_bytes), options.sample_memory});
-  const auto post = [&node, tls = options.tls](const telemetry::Destination& to,
-                                               http::Request request) {
-    return FetchUrl(node.env, tls, to.url, to.ca_pem, std::move(request), 64 << 10, to.timeout);
+  const auto post = [&node, tls = options.tls, proxies = options.settings.Get<egress::Proxies>()](
+                        const telemetry::Destination& to, http::Request request) {
+    return FetchUrl(node.env, tls, proxies, to.url, to.ca_pem, std::move(request), 64 << 10,
+                    to.timeout);
   };
   settings.Set(telemetry::Means{post, options.names});
   return settings;

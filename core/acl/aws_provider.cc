@@ -15,6 +15,7 @@
 #include "absl/strings/strip.h"
 #include "core/acl/provider.h"
 #include "core/base/status.h"
+#include "core/http/aws_partition.h"
 #include "core/http/uri.h"
 #include "core/record/json_reader.h"
 #include "core/record/json_view.h"
@@ -128,7 +129,8 @@ struct AwsProvider final : Provider {
         {"entity_name", name}, {"entity_id", id.substr(0, id.find(':'))}, {"account_id", arn[4]}};
     std::vector<std::string> known_as = {
         absl::StrCat("arn:", arn[1], ":iam::", arn[4], is_role ? ":role/" : ":user/", name)};
-    if (details) KONSUL_RETURN_IF_ERROR(AddDetails(node, request, claims, known_as));
+    const std::string iam_url = iam.empty() ? http::AwsPartitionOf(arn[1]).iam_url : iam;
+    if (details) KONSUL_RETURN_IF_ERROR(AddDetails(node, iam_url, request, claims, known_as));
     for (const std::string& bound : principals) {
       if (absl::c_linear_search(known_as, bound) ||
           (bound.ends_with('*') &&
@@ -140,8 +142,8 @@ struct AwsProvider final : Provider {
   }
 
   // The token's second request, for the role's or user's path and tags.
-  absl::Status AddDetails(api::Node& node, const http::Request& outer, Claims& claims,
-                          std::vector<std::string>& known_as) const {
+  absl::Status AddDetails(api::Node& node, const std::string& iam_url, const http::Request& outer,
+                          Claims& claims, std::vector<std::string>& known_as) const {
     const auto part = [&](const char* name) {
       return std::string(
           outer.headers.Get(absl::StrCat("X-Consul-IAM-GetEntity-", name)).value_or(""));
@@ -149,7 +151,7 @@ struct AwsProvider final : Provider {
     KONSUL_ASSIGN_OR_RETURN(const auto request,
                             SignedRequest(part("Headers"), part("Body"), {"GetRole", "GetUser"}));
     pugi::xml_document document;
-    KONSUL_ASSIGN_OR_RETURN(const auto result, CallAws(node, iam, request, document));
+    KONSUL_ASSIGN_OR_RETURN(const auto result, CallAws(node, iam_url, request, document));
     const pugi::xml_node entity = result.first_child();
     const std::string id = entity.child_value(absl::StrCat(entity.name(), "Id").c_str());
     if (id.empty() || claims["entity_id"] != id.c_str()) {
@@ -176,7 +178,8 @@ struct AwsProvider final : Provider {
 std::string StsEndpointFor(const std::string& signed_url) {
   // Only regions: other names below amazonaws.com, such as S3 buckets, belong to customers.
   static const LazyRE2 kRegional = {
-      R"(https://sts(-fips)?\.[a-z]{2}(-gov)?-[a-z]+-\d\.amazonaws\.com(\.cn)?/?)"};
+      R"(https://sts(-fips)?\.([a-z]{2}(-gov)?-[a-z]+-\d\.amazonaws\.com(\.cn)?|)"
+      R"(eusc-[a-z]{2}-[a-z]+-\d\.amazonaws\.eu)/?)"};
   return RE2::FullMatch(signed_url, *kRegional) ? signed_url : "https://sts.amazonaws.com/";
 }
 
@@ -215,7 +218,6 @@ absl::StatusOr<std::unique_ptr<Provider>> MakeAwsProvider(const json::value& con
       provider->allowed_headers.emplace_back(always);
     }
   }
-  if (provider->iam.empty()) provider->iam = "https://iam.amazonaws.com/";
   return provider;
 }
 

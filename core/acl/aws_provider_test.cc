@@ -9,7 +9,7 @@ namespace {
 TEST(AwsProvider, FollowsOnlyRegionalEndpointsOfSts) {
   for (const char* url :
        {"https://sts.eu-west-1.amazonaws.com/", "https://sts-fips.us-gov-east-1.amazonaws.com",
-        "https://sts.cn-north-1.amazonaws.com.cn/"}) {
+        "https://sts.cn-north-1.amazonaws.com.cn/", "https://sts.eusc-de-east-1.amazonaws.eu/"}) {
     EXPECT_EQ(StsEndpointFor(url), url);
   }
   for (const char* url :

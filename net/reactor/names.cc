@@ -22,7 +22,7 @@
 
 namespace konsul::reactor {
 
-absl::StatusOr<std::string> FindName(const std::string& host) {
+absl::StatusOr<std::vector<std::string>> FindAddresses(const std::string& host) {
   addrinfo hints = {};
   hints.ai_socktype = SOCK_STREAM;
   addrinfo* found = nullptr;
@@ -31,18 +31,21 @@ absl::StatusOr<std::string> FindName(const std::string& host) {
     return absl::NotFoundError(
         absl::StrCat("\"", host, "\" cannot be resolved: ", gai_strerror(error)));
   }
-  const addrinfo* chosen = found;
+  std::vector<std::string> addresses;
   for (const addrinfo* it = found; it != nullptr; it = it->ai_next) {
-    if (it->ai_family == AF_INET) {
-      chosen = it;
-      break;
-    }
+    char address[NI_MAXHOST] = "";
+    getnameinfo(it->ai_addr, it->ai_addrlen, address, sizeof(address), nullptr, 0, NI_NUMERICHOST);
+    addresses.emplace_back(address);
   }
-  char address[NI_MAXHOST] = "";
-  getnameinfo(chosen->ai_addr, chosen->ai_addrlen, address, sizeof(address), nullptr, 0,
-              NI_NUMERICHOST);
   freeaddrinfo(found);
-  return std::string(address);
+  absl::c_stable_partition(addresses,
+                           [](const std::string& each) { return !absl::StrContains(each, ':'); });
+  return addresses;
+}
+
+absl::StatusOr<std::string> FindName(const std::string& host) {
+  KONSUL_ASSIGN_OR_RETURN(const std::vector<std::string> addresses, FindAddresses(host));
+  return addresses.front();
 }
 
 namespace {

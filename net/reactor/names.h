@@ -13,9 +13,10 @@
 
 namespace konsul::reactor {
 
-// Blocks for as long as the resolver does, which may be half a minute. The first IPv4 address, or
-// else the first one: servers listen there unless told otherwise. NotFound with the resolver's
-// reason.
+// Blocks for as long as the resolver does, which may be half a minute. At least one address, IPv4
+// first: servers listen there unless told otherwise. NotFound with the resolver's reason.
+absl::StatusOr<std::vector<std::string>> FindAddresses(const std::string& host);
+// The first of them.
 absl::StatusOr<std::string> FindName(const std::string& host);
 
 // Resolves with c-ares on the event loop, from /etc/hosts and /etc/resolv.conf as they are at that

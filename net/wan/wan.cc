@@ -190,7 +190,7 @@ void Wan::KeepJoined() {
         options_.find ? options_.find(env_.After(30s)) : std::vector<env::Endpoint>();
     absl::Status status = found.status();
     std::vector<env::Endpoint> addresses = std::move(found).value_or(std::vector<env::Endpoint>());
-    addresses.insert(addresses.end(), options_.retry_join.begin(), options_.retry_join.end());
+    addresses.insert(addresses.begin(), options_.retry_join.begin(), options_.retry_join.end());
     // One by one, so that a refusal is logged even if the list names this datacenter too.
     for (const env::Endpoint& address : addresses) status.Update(pool_->Join({address}).status());
     if (!status.ok() && !absl::IsCancelled(status) && status.message() != logged)

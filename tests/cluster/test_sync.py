@@ -7,6 +7,7 @@ import json
 import os
 import pathlib
 import subprocess
+import time
 import unittest
 import unittest.mock
 import urllib.parse
@@ -233,6 +234,7 @@ class Sync(SyncTest):
             self,
             lambda n, request: {
                 "nextLink": f"{cloud.web.url}{request.route}?pageToken={n + 1}" if n < 4 else None,
+                "properties": {"instanceView": {"state": "Running"}},
                 "value": [
                     {
                         "id": f"/subscriptions/1/s{n}",
@@ -261,8 +263,65 @@ class Sync(SyncTest):
             out = self.ctl(server, "sync", "azure-containers", "1", f"-endpoint={cloud.web.url}")
             self.assertIn(f"{action} web", out)
 
+    def test_only_running_container_groups_pass_with_the_identity_of_app_service(self):
+        names, grants = ("Running", "Stopped", "Failed", "deleted"), []
+
+        def respond(request):
+            name = request.route.rpartition("/")[2]
+            if name == "identity":
+                grants.append((request.headers["X-IDENTITY-HEADER"], request.query["api-version"]))
+                return {"access_token": "t", "expires_on": str(int(time.time()) + 3600)}
+            if name == "containerGroups":
+                return {"value": [{"id": f"/{each}", "name": "web", "properties": {
+                    "provisioningState": "Succeeded", "ipAddress": {"ip": f"10.0.0.{n}"}}}
+                    for n, each in enumerate(names)]}
+            return (404, {}) if name == "deleted" else {"properties": {"instanceView": {"state": name}}}
+        server, azure = self.single(), stubs.Web(self, self.host, respond)
+        command = "sync", "azure-containers", "1", f"-endpoint={azure.url}"
+        self.environment(IDENTITY_ENDPOINT=f"{azure.url}/identity")
+        self.assertIn("without IDENTITY_HEADER", self.ctl(server, *command, code=1))
+        self.environment(IDENTITY_HEADER="h")
+        self.assertIn("3 instances", self.ctl(server, *command))
+        self.assertEqual(self.addresses(server, "web", "?passing"), [("10.0.0.0", 0)])
+        self.assertEqual(grants, [("h", "2019-08-01")])
+
 
 class AutoJoin(SyncTest):
+    def join(self, cluster, query):
+        agent = self.agent(cluster, start=False)
+        agent.args[-1] = f"-retry-join=provider={query}"
+        return agent.start()
+
+    def test_a_flexible_scale_set(self):
+        cluster = self.cluster(1)
+
+        def respond(request):
+            if request.route.endswith("/token"):
+                return {"access_token": "t", "expires_in": 3600}
+            if request.route.endswith("/virtualMachines"):
+                cards = {"networkInterfaces": [{"id": "/deleted"}, {"id": "/card"}]}
+                is_member = request.query["$filter"].endswith("/virtualMachineScaleSets/servers'")
+                return {"value": [{"properties": {"networkProfile": cards}}] * is_member}
+            address = {"properties": {"privateIPAddress": cluster[0].host}}
+            return {"properties": {"ipConfigurations": [address]}} if request.route == "/card" else (404, {})
+        azure = stubs.Web(self, self.host, respond)
+        self.environment(AZURE_POD_IDENTITY_AUTHORITY_HOST=azure.url)
+        query = f"azure subscription_id=1 resource_group=g endpoint={azure.url} vm_scale_set="
+        wait_until("the agent to join", self.join(cluster, query + "servers").api.leader)
+        self.wait_for_log(self.join(cluster, query + "srevers"), ["srevers", "404"])
+
+    def test_google_is_asked_only_for_what_selects_a_machine(self):
+        queries = []
+        google = Cloud(self, lambda _, request: queries.append(request.query) or {})
+        self.environment(GCE_METADATA_HOST=google.web.address)
+        self.join(self.cluster(1, start=False),
+                  f"gce project_name=p label_key=role label_value=konsul endpoint={google.web.url}")
+        wait_until("a query", lambda: queries)
+        self.assertEqual(queries[0]["filter"], "labels.role eq konsul")
+        self.assertEqual(
+            queries[0]["fields"],
+            "items/*/instances(status,tags/items,labels,networkInterfaces/networkIP),nextPageToken")
+
     def test_each_provider_finds_the_server(self):
         cluster = self.cluster(1)
         found = cluster[0].host
@@ -300,9 +359,7 @@ class AutoJoin(SyncTest):
             f"azure subscription_id=1 tag_name=role tag_value=konsul endpoint={azure.web.url}",
             f'k8s label_selector="a=b,c=d" token_file={self.file("token", "t")} endpoint={pods.url}',
         ):
-            agent = self.agent(cluster, start=False)
-            agent.args[-1] = f"-retry-join=provider={query}"
-            wait_until(query, agent.start().api.leader)
+            wait_until(query, self.join(cluster, query).api.leader)
 
 
 class Export(SyncTest):

@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "cmd/konsulctl/outside.h"
 #include "core/base/status.h"
+#include "core/http/aws_partition.h"
 #include "core/http/uri.h"
 
 namespace konsul::ctl {
@@ -40,8 +41,10 @@ std::vector<flags::Flag> WithAwsLoginFlags(std::vector<flags::Flag> own) {
        {"aws-sts-endpoint", Kind::kString, "URL",
         "The method's STSEndpoint. Default: that of -aws-region, or the global one."},
        {"aws-iam-endpoint", Kind::kString, "URL",
-        "The method's IAMEndpoint. Default: https://iam.amazonaws.com/."},
-       {"aws-region", Kind::kString, "NAME", "Region of the STS endpoint. Default: us-east-1."}});
+        "The method's IAMEndpoint. Default: that of the region's partition."},
+       {"aws-region", Kind::kString, "NAME",
+        "Region of the STS endpoint. Default: us-east-1, or AWS_REGION if that is in another "
+        "partition."}});
   return own;
 }
 
@@ -49,12 +52,16 @@ absl::StatusOr<std::string> AwsBearerToken(const env::Env& env, const flags::Par
   KONSUL_ASSIGN_OR_RETURN(const auto outside, Outside::Open(env, "", "AWS_CA_BUNDLE"));
   cloud::Aws aws = outside->Aws();
   const Instant deadline = env.After(1min);
-  // The global endpoints take only signatures for this region.
-  const std::string global = "us-east-1";
-  const std::string region = parsed.Get("aws-region", global);
-  const std::string sts = parsed.Get(
-      "aws-sts-endpoint", absl::StrCat("https://sts.", parsed.Has("aws-region") ? region + "." : "",
-                                       "amazonaws.com", region.starts_with("cn-") ? ".cn/" : "/"));
+  const std::string own_region =
+      parsed.Get("aws-region",
+                 outside->web.Variable("AWS_REGION", outside->web.Variable("AWS_DEFAULT_REGION")));
+  const http::AwsPartition& partition = http::AwsPartitionOf(own_region);
+  // Only this partition has a global endpoint, which takes signatures for the region of IAM.
+  const bool is_global = !parsed.Has("aws-region") && &partition == &http::kAwsCommercial;
+  const std::string region = is_global ? partition.iam_region : own_region;
+  const std::string sts =
+      parsed.Get("aws-sts-endpoint",
+                 is_global ? "https://sts.amazonaws.com/" : cloud::Aws::UrlOf("sts", region) + "/");
   http::Request request = FormRequest("Action=GetCallerIdentity&Version=2011-06-15");
   if (parsed.GetBool("aws-include-entity")) {
     KONSUL_ASSIGN_OR_RETURN(const std::string caller,
@@ -67,7 +74,7 @@ absl::StatusOr<std::string> AwsBearerToken(const env::Env& env, const flags::Par
     }
     KONSUL_ASSIGN_OR_RETURN(
         const auto entity,
-        aws.Prepare("iam", global, parsed.Get("aws-iam-endpoint", "https://iam.amazonaws.com/"),
+        aws.Prepare("iam", partition.iam_region, parsed.Get("aws-iam-endpoint", partition.iam_url),
                     FormRequest(absl::StrCat(
                         role.empty() ? "Action=GetUser&UserName=" : "Action=GetRole&RoleName=",
                         http::EncodeQueryComponent(role + user), "&Version=2010-05-08")),

@@ -196,13 +196,25 @@ absl::StatusOr<Instances> ListEcs(Amazon& amazon) {
 }
 
 absl::StatusOr<Instances> ListLambda(Amazon& amazon) {
+  // These calls share a fixed quota of 15 a second with the account's other tools.
+  constexpr Duration kSpacing = 200ms;
+  const env::Env& env = amazon.round.api.env();
+  Instant next_call = env.clock.Now();
+  const auto get = [&](const std::string& target) -> absl::StatusOr<std::string> {
+    if (next_call + kSpacing >= amazon.round.deadline) {
+      return absl::DeadlineExceededError(
+          "at 5 calls a second, a round has time for at most 2,900 Lambda functions");
+    }
+    KONSUL_RETURN_IF_ERROR(env.scheduler.SleepUntil(next_call));
+    next_call = env.After(kSpacing);
+    return amazon.Send("lambda", http::Request::Make("GET", target));
+  };
   const auto list = [&](const std::string& path, absl::string_view member,
                         absl::FunctionRef<absl::Status(JsonView)> visit) {
     return amazon.Pages([&](const std::string& marker) -> absl::StatusOr<std::string> {
       const std::string query =
           marker.empty() ? "" : "?Marker=" + http::EncodeQueryComponent(marker);
-      KONSUL_ASSIGN_OR_RETURN(const std::string body,
-                              amazon.Send("lambda", http::Request::Make("GET", path + query)));
+      KONSUL_ASSIGN_OR_RETURN(const std::string body, get(path + query));
       KONSUL_ASSIGN_OR_RETURN(const json::value page, record::ParseJson(body));
       if (!JsonView(page)[member]) return absl::UnavailableError(path + " returned no list");
       for (const JsonView each : JsonView(page)[member].List()) KONSUL_RETURN_IF_ERROR(visit(each));
@@ -226,13 +238,32 @@ absl::StatusOr<Instances> ListLambda(Amazon& amazon) {
         const absl::Status listed = list(path + "s", "FunctionUrlConfigs", add);
         if (!absl::IsNotFound(listed)) return listed;
         // The function has just been deleted, or an emulator lacks that call.
-        const absl::StatusOr<std::string> body =
-            amazon.Send("lambda", http::Request::Make("GET", path));
+        const absl::StatusOr<std::string> body = get(path);
         if (!body.ok()) return absl::IsNotFound(body.status()) ? absl::OkStatus() : body.status();
         KONSUL_ASSIGN_OR_RETURN(const json::value config, record::ParseJson(*body));
         return add(JsonView(config));
       }));
   return instances;
+}
+
+// It serves in most states, such as backing-up and modifying.
+bool AcceptsConnections(pugi::xml_node database) {
+  const absl::string_view state = database.child_value("DBInstanceStatus");
+  for (const char* down :
+       {"creating", "deleting", "failed", "inaccessible", "incompatible", "insufficient-capacity",
+        "rebooting", "restore-error", "starting", "stopp", "storage-full", "upgrading"}) {
+    if (absl::StartsWith(state, down)) return false;
+  }
+  return absl::string_view(database.child_value("ReplicaMode")) != "mounted";
+}
+
+// Follows `parents` from an instance through its replication sources and its cluster, if any.
+std::string OriginOf(std::string id, const record::Texts& parents) {
+  for (size_t steps = 0; steps < parents.size() && parents.contains(id); ++steps) {
+    id = parents.at(id);
+  }
+  // A source in another region is an ARN.
+  return id.substr(id.rfind(':') + 1);
 }
 
 absl::StatusOr<Instances> ListRds(Amazon& amazon) {
@@ -245,30 +276,32 @@ absl::StatusOr<Instances> ListRds(Amazon& amazon) {
     }
   }));
   Instances instances;
+  record::Texts parents;
   KONSUL_RETURN_IF_ERROR(amazon.Describe("DBInstance", [&](pugi::xml_node each) {
-    const pugi::xml_node endpoint = each.child("Endpoint");
-    if (!endpoint) return;
     const std::string id = each.child_value("DBInstanceIdentifier");
     const std::string cluster = each.child_value("DBClusterIdentifier");
     const std::string source = each.child_value("ReadReplicaSourceDBInstanceIdentifier");
-    const std::string name = !cluster.empty() ? cluster : !source.empty() ? source : id;
-    // It serves in most states, such as backing-up and modifying.
-    const std::string state = each.child_value("DBInstanceStatus");
-    bool healthy = true;
-    for (const char* down : {"creating", "deleting", "failed", "inaccessible", "incompatible",
-                             "rebooting", "starting", "stopp", "storage-full"}) {
-      healthy = healthy && !state.starts_with(down);
+    const std::string group =
+        cluster.empty() ? each.child_value("ReadReplicaSourceDBClusterIdentifier") : cluster;
+    // The prefix keeps a cluster apart from an instance of the same name.
+    if (!group.empty()) {
+      parents[id] = "cluster:" + group;
+    } else if (!source.empty()) {
+      parents[id] = source;
     }
-    const bool is_primary = cluster.empty() ? source.empty() : writers.contains(id);
+    const pugi::xml_node endpoint = each.child("Endpoint");
+    if (!endpoint) return;
+    const bool is_primary = !parents.contains(id) || writers.contains(id);
     instances.push_back({id,
-                         LabelOf(name.substr(name.rfind(':') + 1)),
+                         "",
                          {endpoint.child_value("Address"),
                           static_cast<uint16_t>(endpoint.child("Port").text().as_uint())},
-                         healthy,
+                         AcceptsConnections(each),
                          {is_primary ? "primary" : "replica"},
                          {{"resource", each.child_value("DBInstanceArn")},
                           {"engine", each.child_value("Engine")}}});
   }));
+  for (Instance& each : instances) each.service = LabelOf(OriginOf(each.id, parents));
   return instances;
 }
 
@@ -378,6 +411,14 @@ absl::Status ExportToCloudMap(Amazon& amazon) {
   return status;
 }
 
+// -endpoint is that of the synced service. Only an emulator serves STS there too.
+std::string StsEndpoint(const cloud::Web& web, const std::string& endpoint) {
+  const bool is_aws =
+      absl::StrContains(endpoint, ".amazonaws.") || absl::StrContains(endpoint, ".api.aws");
+  return web.Variable("AWS_ENDPOINT_URL_STS",
+                      web.Variable("AWS_ENDPOINT_URL", is_aws ? "" : endpoint));
+}
+
 // The export if `list` is null.
 absl::StatusOr<Outcome> RunAws(Api& api, client::Host& host, const flags::Parsed& parsed,
                                absl::string_view kind, decltype(&ListEcs) list) {
@@ -402,11 +443,16 @@ absl::StatusOr<Outcome> RunAws(Api& api, client::Host& host, const flags::Parsed
     http::Request request =
         http::Request::Make("POST", "/", "Action=GetCallerIdentity&Version=2011-06-15");
     request.headers.Set("Content-Type", "application/x-www-form-urlencoded");
-    KONSUL_ASSIGN_OR_RETURN(const std::string caller,
-                            aws.Call("sts", parsed.Get("region"), parsed.Get("endpoint"), request,
-                                     api.env().After(1min)));
+    const absl::StatusOr<std::string> caller =
+        aws.Call("sts", parsed.Get("region"), StsEndpoint(outside->web, parsed.Get("endpoint")),
+                 request, api.env().After(1min));
+    if (!caller.ok()) {
+      return Annotate(
+          caller.status(),
+          "cannot look up the account, which -owner avoids and AWS_ENDPOINT_URL_STS redirects");
+    }
     pugi::xml_document document;
-    document.load_buffer(caller.data(), caller.size());
+    document.load_buffer(caller->data(), caller->size());
     source += document.document_element().child("GetCallerIdentityResult").child_value("Account");
   }
   return Import(api, host, parsed, kind, source, [&](Round& round) {

@@ -69,18 +69,43 @@ absl::StatusOr<boost::json::value> CallDocker(const cloud::Web& web, absl::strin
       return http::Client(web.env, {std::string(daemon.substr(7)), 0}, {.host = "docker"})
           .Do(request, deadline);
     }
-    const bool is_tcp = absl::StartsWith(daemon, "tcp://");
-    return web.Send(is_tcp ? absl::StrCat("http", daemon.substr(3)) : daemon, request, deadline);
+    return web.Send(daemon, request, deadline);
   };
   KONSUL_ASSIGN_OR_RETURN(const std::string body, web.Retry("Docker", deadline, attempt));
   return record::ParseJson(body);
 }
 
+// The CA and client certificate of a daemon, as the docker command finds them.
+tls::Client::Files DockerCertificates(const cloud::Web& web, const flags::Parsed& parsed) {
+  const std::string directory = web.Variable(
+      "DOCKER_CERT_PATH", web.Variable("DOCKER_CONFIG", web.Variable("HOME") + "/.docker"));
+  const auto path_of = [&](const char* name) {
+    const std::string path = absl::StrCat(directory, "/", name);
+    // A directory that the user has named must have all three.
+    return !web.Variable("DOCKER_CERT_PATH").empty() || web.surroundings.file(path) ? path : "";
+  };
+  const std::string ca_file = parsed.Get("source-ca-file", path_of("ca.pem"));
+  return {.ca_file = ca_file,
+          .cert_file = path_of("cert.pem"),
+          .key_file = path_of("key.pem"),
+          .system_roots = ca_file.empty()};
+}
+
 absl::StatusOr<Outcome> RunDocker(Api& api, client::Host& host, const flags::Parsed& parsed) {
-  KONSUL_ASSIGN_OR_RETURN(const auto outside,
-                          Outside::Open(api.env(), parsed.Get("source-ca-file")));
-  const std::string daemon =
+  KONSUL_ASSIGN_OR_RETURN(auto outside, Outside::Open(api.env(), parsed.Get("source-ca-file")));
+  std::string daemon =
       parsed.Get("endpoint", outside->web.Variable("DOCKER_HOST", "unix:///var/run/docker.sock"));
+  const bool uses_tls =
+      !outside->web.Variable("DOCKER_TLS_VERIFY", outside->web.Variable("DOCKER_TLS")).empty();
+  if (absl::string_view rest = daemon; absl::ConsumePrefix(&rest, "tcp://")) {
+    KONSUL_ASSIGN_OR_RETURN(const auto server, env::Endpoint::Parse(absl::StripSuffix(rest, "/"),
+                                                                    uses_tls ? 2376 : 2375));
+    daemon = (uses_tls ? "https://" : "http://") + server.ToString();
+  }
+  if (uses_tls && daemon.starts_with("https://")) {
+    KONSUL_ASSIGN_OR_RETURN(outside,
+                            Outside::OpenWith(api.env(), DockerCertificates(outside->web, parsed)));
+  }
   // Every machine has the same socket, so the daemon's identity names the source.
   boost::json::value info;
   if (!parsed.Has("owner")) {
@@ -152,6 +177,7 @@ absl::StatusOr<Outcome> RunCloudRun(Api& api, client::Host& host, const flags::P
 }
 
 absl::StatusOr<Outcome> RunAzure(Api& api, client::Host& host, const flags::Parsed& parsed) {
+  static constexpr char kVersion[] = "2023-05-01";
   KONSUL_ASSIGN_OR_RETURN(const auto outside,
                           Outside::Open(api.env(), parsed.Get("source-ca-file")));
   cloud::OAuthApi azure = cloud::OAuthApi::Azure(outside->web, {});
@@ -163,18 +189,22 @@ absl::StatusOr<Outcome> RunAzure(Api& api, client::Host& host, const flags::Pars
       parsed.Has("resource-group") ? "/resourceGroups/" + parsed.Get("resource-group") : "");
   const auto list = [&](Round& round) -> absl::StatusOr<Instances> {
     Instances instances;
-    const auto visit = [&](JsonView page) {
+    const auto visit = [&](JsonView page) -> absl::Status {
       if (!page["value"].Value().is_array())
         return absl::UnavailableError("Azure returned no list");
       for (const JsonView each : page["value"].List()) {
         const JsonView address = each["properties"]["ipAddress"];
         if (address["ip"].IsEmpty()) continue;
+        // The list lacks the state, and its provisioningState is that of the last deployment.
+        KONSUL_ASSIGN_OR_RETURN(
+            const auto group, azure.GetResource(url, each["id"].Text(), kVersion, round.deadline));
+        if (group.is_null()) continue;
         // Azure does not preserve the case of IDs.
         instances.push_back(
             {absl::AsciiStrToLower(each["id"].Text()),
              each["tags"].Option("konsul-service").Text(LabelOf(each["name"].Text())),
              {address["ip"].Text(), static_cast<uint16_t>(address.At("/ports/0/port").Unsigned())},
-             each["properties"]["provisioningState"].Text() == "Succeeded",
+             JsonView(group).At("/properties/instanceView/state").Text() == "Running",
              {},
              {{"resource", each["id"].Text()}}});
       }
@@ -182,7 +212,7 @@ absl::StatusOr<Outcome> RunAzure(Api& api, client::Host& host, const flags::Pars
     };
     KONSUL_RETURN_IF_ERROR(azure.List(
         url + scope +
-            "/providers/Microsoft.ContainerInstance/containerGroups?api-version=2023-05-01",
+            "/providers/Microsoft.ContainerInstance/containerGroups?api-version=" + kVersion,
         round.deadline, visit));
     return instances;
   };

@@ -48,10 +48,12 @@ class Provider {
   const Config config;
 };
 
-// Sends one request on a new connection of `network`. Suspends.
+// Sends one request on a new connection. `encrypt` puts TLS over a network, and is null for plain
+// HTTP. Suspends.
 using Fetch = std::function<absl::StatusOr<http::Response>(
-    env::Network& network, const env::Endpoint& server, const http::Request& request,
-    size_t body_max, Instant deadline)>;
+    const env::Endpoint& server,
+    const std::function<std::unique_ptr<env::Network>(env::Network&)>& encrypt,
+    const http::Request& request, size_t body_max, Instant deadline)>;
 
 // The tokens of the configurations in use and of the last one tried. Providers with the same
 // credentials share a token, because a login may not be repeatable.

@@ -153,18 +153,19 @@ absl::StatusOr<json::value> VaultSession::Send(absl::string_view method, const s
   const Instant deadline = env_.After(kVaultTimeout);
   const auto exchange = [&](const client::VaultUrl& url,
                             const http::Request& request) -> absl::StatusOr<http::Response> {
-    if (!url.secure) return fetch_(env_.network, url.server, request, kResponseBytesMax, deadline);
+    if (!url.secure) return fetch_(url.server, nullptr, request, kResponseBytesMax, deadline);
     if (options_.tls == nullptr) return absl::UnavailableError("TLS is unavailable");
     const env::Tls::Peer peer{vault_.server_name.empty() ? url.server.host : vault_.server_name,
                               vault_.skip_verify};
-    std::unique_ptr<env::Network> tls;
-    if (vault_.ca_file.empty()) {
-      tls = options_.tls->Over(env_.network, peer);
-    } else {
-      KONSUL_ASSIGN_OR_RETURN(const std::string trusted, options_.pki->ReadFile(vault_.ca_file));
-      tls = options_.tls->OverWith(env_.network, peer, trusted);
+    std::string trusted;
+    if (!vault_.ca_file.empty()) {
+      KONSUL_ASSIGN_OR_RETURN(trusted, options_.pki->ReadFile(vault_.ca_file));
     }
-    return fetch_(*tls, url.server, request, kResponseBytesMax, deadline);
+    const auto encrypt = [&](env::Network& network) {
+      return vault_.ca_file.empty() ? options_.tls->Over(network, peer)
+                                    : options_.tls->OverWith(network, peer, trusted);
+    };
+    return fetch_(url.server, encrypt, request, kResponseBytesMax, deadline);
   };
   return client::CallVault(
       vault_.address,

@@ -1,0 +1,1 @@
+konsul_library()
