@@ -86,8 +86,10 @@ TEST_F(IoThreadsTest, TheLoopMakesTheCallsThatAStalledThreadCannotQueue) {
     group.Spawn("release", [&] { release.count_down(); });
     group.Join();
   });
-  EXPECT_EQ(there, 128);
-  EXPECT_EQ(here, 1000 - 128);
+  // On a slow machine, a turn can end with a last batch of under eight calls, which the loop makes.
+  EXPECT_LE(there, 128);
+  EXPECT_GT(there, 128 - 8);
+  EXPECT_EQ(here + there, 1000);
 }
 
 TEST_F(IoThreadsTest, NeitherAHandshakeNorAStalledPeerDelaysOtherConnections) {
