@@ -27,7 +27,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     const auto connection =
         protocols::Connection::Open(world->env, network, target, Instant::Never());
     if (!connection.ok()) return;
-    if (data[0] & 32) return (*connection)->ListPeers(Instant::Never()).IgnoreError();
+    if (data[0] & 32)
+      return (*connection)->Describe({.all_shards = true}, Instant::Never()).IgnoreError();
     // Each check consumes input, so this ends.
     for (auto report = (*connection)->Check(Instant::Never()); report.ok();
          report = (*connection)->Check(Instant::Never())) {

@@ -15,6 +15,7 @@
 #include "core/base/reserve.h"
 #include "core/base/status.h"
 #include "core/catalog/node.h"
+#include "core/catalog/roles.h"
 #include "core/client/follower.h"
 #include "core/client/view.h"
 #include "core/http/await.h"
@@ -320,7 +321,7 @@ absl::StatusOr<json::value> ExternalChecks::Store(const Key& key, Job& job, json
                        job.critical_since <= now - check.deregister_after;
   const std::vector<std::string> tags = before["ServiceTags"].Texts();
   ResultTags results;
-  results.Add(check, status, RoleAfter(RoleIn(tags), finding.role, status));
+  results.Add(check, status, RoleAfter(catalog::RoleIn(tags), finding.role, status));
   const bool retags = !check.service_id.empty() && results.AppliedTo(tags) != tags;
   const bool has_news =
       finding.output != job.written_output && now >= job.written_at + kOutputInterval;

@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/agent/result_tags.h"
 #include "core/base/check.h"
+#include "core/catalog/roles.h"
 #include "core/record/text.h"
 #include "core/state/rows.h"
 
@@ -261,7 +262,7 @@ void LocalState::SetStatus(absl::string_view id, absl::string_view found, absl::
 void LocalState::Adopt(const catalog::Check& row) {
   const auto it = checks_.find(row.id);
   if (it != checks_.end() && !it->second.heard) {
-    ChangeStatus(it->second, row.status, row.output, RoleIn(row.service_tags));
+    ChangeStatus(it->second, row.status, row.output, catalog::RoleIn(row.service_tags));
   }
 }
 

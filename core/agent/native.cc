@@ -13,6 +13,7 @@
 #include "core/agent/targets.h"
 #include "core/base/status.h"
 #include "core/catalog/node.h"
+#include "core/catalog/roles.h"
 #include "core/record/text.h"
 
 namespace konsul::agent {
@@ -62,21 +63,41 @@ absl::StatusOr<KeptConnection> Connect(const env::Env& env, env::Network& networ
   });
 }
 
-Finding Judge(const CheckDefinition& check, const protocols::Report& report) {
-  if (report.role == protocols::Role::kNone) return {catalog::kPassing, "Success"};
-  if (report.role == protocols::Role::kPrimary) return {catalog::kPassing, "primary", kPrimaryTag};
-  Finding finding = {catalog::kPassing, "replica, ", kReplicaTag};
+void Warn(Finding& finding, const std::string& reason) {
+  if (reason.empty()) return;
+  if (finding.status == catalog::kPassing) finding.status = catalog::kWarning;
+  absl::StrAppend(&finding.output, "; ", reason);
+}
+
+Finding JudgeReplica(const CheckDefinition& check, const protocols::Report& report) {
+  Finding finding = {catalog::kPassing, "replica, ", catalog::kReplicaTag};
   if (report.lag) {
     finding.output += "lag " + record::FormatDuration(*report.lag);
   } else if (report.stopped) {
-    finding = {catalog::kWarning, "replica, not replicating", kReplicaTag};
+    finding = {catalog::kWarning, "replica, not replicating", catalog::kReplicaTag};
   } else {
     finding.output += "lag unknown: " + report.lag_error;
   }
-  if (check.max_lag > Duration::zero() && (!report.lag || *report.lag > check.max_lag)) {
+  if (check.max_lag == Duration::zero()) return finding;
+  if (!report.lag || *report.lag > check.max_lag) {
     finding.status = catalog::kCritical;
     absl::StrAppend(&finding.output, " (MaxLag is ", record::FormatDuration(check.max_lag), ")");
+  } else {
+    Warn(finding, report.lag_doubt);
   }
+  return finding;
+}
+
+Finding Judge(const CheckDefinition& check, const protocols::Report& report) {
+  using protocols::Role;
+  Finding finding = {catalog::kPassing, "Success"};
+  if (report.role == Role::kPrimary) finding = {catalog::kPassing, "primary", catalog::kPrimaryTag};
+  if (report.role == Role::kMultiPrimary)
+    finding = {catalog::kPassing, "primary, one of several", catalog::kMultiPrimaryTag};
+  if (report.role == Role::kFailedPrimary)
+    finding = {catalog::kWarning, "refuses writes", catalog::kFailedPrimaryTag};
+  if (report.role == Role::kReplica) finding = JudgeReplica(check, report);
+  Warn(finding, report.warning);
   return finding;
 }
 
@@ -90,14 +111,17 @@ absl::StatusOr<Finding> Query(const env::Env& env, env::Network& network, const 
   }
   // The server may have closed an idle connection, or restarted.
   if (!report.ok() && !env.scheduler.cancelled() && env.clock.Now() < deadline) {
+    protocols::Progress progress = connection ? connection->progress() : protocols::Progress();
     connection = nullptr;
     // The login may have taken longer (Protocol::Scram), so the query has its own time.
     const Duration left = deadline - env.clock.Now();
     KONSUL_ASSIGN_OR_RETURN(connection, Connect(env, network, means, check, deadline));
+    connection->progress() = std::move(progress);
     report = connection->Check(env.After(left));
   }
   KONSUL_RETURN_IF_ERROR(report.status());
-  if (*means.connections <= Means::kConnectionsMax) kept = std::move(connection);
+  if (connection->is_reusable() && *means.connections <= Means::kConnectionsMax)
+    kept = std::move(connection);
   return Judge(check, *report);
 }
 
@@ -120,9 +144,12 @@ absl::StatusOr<std::string> ReadPassword(const decltype(Means::read_file)& read_
 
 protocols::Target TargetOf(const CheckDefinition& check, const env::Endpoint& server,
                            const std::string& password, env::Tls* tls) {
-  protocols::Target target = {
-      *check.System()->protocol, server, check.username, password, check.database,
-      check.sasl_mechanism};
+  protocols::Target target = {check.System()->protocol.value_or(protocols::System()),
+                              server,
+                              check.username,
+                              password,
+                              check.database,
+                              check.sasl_mechanism};
   if (!check.use_tls) return target;
   const env::Tls::Peer peer = {
       .name = check.tls_server_name.empty() ? server.host : check.tls_server_name,

@@ -14,7 +14,8 @@ namespace konsul::agent {
 // Of the check's PasswordFile; empty without one. Suspends and fails as `read_file` does.
 absl::StatusOr<std::string> ReadPassword(const decltype(Means::read_file)& read_file,
                                          const CheckDefinition& check);
-// For a check whose system has a protocol. `tls` is needed with UseTLS, and outlives the target.
+// Its system is meaningless for a check that uses HTTP. `tls` is needed with UseTLS, and outlives
+// the target.
 protocols::Target TargetOf(const CheckDefinition& check, const env::Endpoint& server,
                            const std::string& password, env::Tls* tls);
 

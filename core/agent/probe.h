@@ -73,7 +73,7 @@ using KeptConnection = std::shared_ptr<protocols::Connection>;
 struct Finding {
   absl::string_view status;  // catalog::kPassing, kWarning or kCritical
   std::string output;
-  absl::string_view role = {};  // kPrimaryTag or kReplicaTag; empty: none was found
+  absl::string_view role = {};  // of core/catalog/roles.h; empty: none was found
 };
 
 // Sends the request of an HTTP check and follows redirects. Suspends. The only error is Cancelled.

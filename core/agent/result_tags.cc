@@ -5,6 +5,7 @@
 #include "absl/algorithm/container.h"
 #include "core/catalog/instances.h"
 #include "core/catalog/node.h"
+#include "core/catalog/roles.h"
 
 namespace konsul::agent {
 
@@ -15,12 +16,9 @@ bool SetsTags(const CheckDefinition& check) {
 
 absl::string_view RoleAfter(absl::string_view before, absl::string_view found,
                             absl::string_view status) {
-  return found.empty() && status != catalog::kCritical ? before : found;
-}
-
-absl::string_view RoleIn(const std::vector<std::string>& tags) {
-  if (absl::c_linear_search(tags, kPrimaryTag)) return kPrimaryTag;
-  return absl::c_linear_search(tags, kReplicaTag) ? kReplicaTag : "";
+  if (!found.empty()) return found;
+  if (status != catalog::kCritical) return before;
+  return before.empty() || before == catalog::kReplicaTag ? "" : catalog::kFailedPrimaryTag;
 }
 
 void ResultTags::Add(const CheckDefinition& check, absl::string_view status,
@@ -32,9 +30,11 @@ void ResultTags::Add(const CheckDefinition& check, absl::string_view status,
     if (when == status) set_.insert(set_.end(), tags->begin(), tags->end());
   }
   if (!catalog::HasRoles(check.Type())) return;
-  managed_.emplace_back(kPrimaryTag);
-  managed_.emplace_back(kReplicaTag);
-  if (!role.empty()) set_.emplace_back(role);
+  for (const absl::string_view tag : {catalog::kPrimaryTag, catalog::kReplicaTag,
+                                      catalog::kMultiPrimaryTag, catalog::kFailedPrimaryTag}) {
+    managed_.emplace_back(tag);
+  }
+  for (std::string& tag : catalog::TagsOfRole(role)) set_.push_back(std::move(tag));
 }
 
 std::vector<std::string> ResultTags::AppliedTo(std::vector<std::string> tags) const {

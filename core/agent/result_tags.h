@@ -10,16 +10,12 @@
 
 namespace konsul::agent {
 
-inline constexpr absl::string_view kPrimaryTag = "primary", kReplicaTag = "replica";
-
 bool SetsTags(const CheckDefinition& check);
 
-// The role after a result: the one that was `found`; if that is empty, the previous one until the
-// check is critical.
+// The role (core/catalog/roles.h) after a result: the one that was `found`. If that is empty, the
+// previous one stays until the check is critical; then a primary has failed, and others have none.
 absl::string_view RoleAfter(absl::string_view before, absl::string_view found,
                             absl::string_view status);
-// The role tag among `tags`, or "".
-absl::string_view RoleIn(const std::vector<std::string>& tags);
 
 // Collects the results of a service's checks.
 class ResultTags {

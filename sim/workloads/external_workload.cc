@@ -1,6 +1,7 @@
 // Every server and agent shares the checks of external Redis servers, whose state keeps changing.
 //   external-check  a stored result is never older than the one before it, an instance has the role
-//                   tag of its result, and after healing the results are current
+//                   tag of its result, and after healing the results are current, and not marked
+//                   stale
 #include <array>
 #include <memory>
 #include <string>
@@ -10,6 +11,7 @@
 #include "cmd/node/node.h"
 #include "core/base/hash.h"
 #include "core/base/status.h"
+#include "core/catalog/roles.h"
 #include "core/record/json_view.h"
 #include "core/record/text.h"
 #include "net/http/client.h"
@@ -55,7 +57,8 @@ class ExternalWorkload final : public Workload {
       const Instant end = env.After(3min);
       for (Database& each : databases_) each.state = (each.state + 1) % kRoles.size();
       for (size_t i = 0; i < databases_.size(); ++i) {
-        while (Read(env, i).value_or("?") != kRoles[databases_[i].state]) {
+        while (Read(env, i).value_or("?") != kRoles[databases_[i].state] ||
+               absl::StrContains(last_read_, "konsul-stale-since")) {
           KONSUL_RETURN_IF_ERROR(env.Sleep(500ms));
           if (env.clock.Now() < end) continue;
           context_.findings.Report(
@@ -101,7 +104,7 @@ class ExternalWorkload final : public Workload {
       if (size == 0) return absl::OkStatus();
       request.append(bytes, size);
       const bool is_ping = request.ends_with("PING\r\n");
-      if (!is_ping && !request.ends_with("replication\r\n")) continue;
+      if (!is_ping && !request.ends_with("INFO\r\n")) continue;
       request.clear();
       const uint64_t number = ++database.probes;
       const std::string info = database.state == 0 ? "role:master"
@@ -143,7 +146,8 @@ class ExternalWorkload final : public Workload {
       return absl::UnavailableError("not registered");
     }
     const std::string output = check["Output"].Text();
-    const std::string role = record::JsonView(list).At("/0/Service/Tags/0").Text();
+    std::string role = record::JsonView(list).At("/0/Service/Tags/0").Text();
+    if (role == catalog::kFailedPrimaryTag) role.clear();
     if (role.empty() != (check["Status"].Text() == "critical") ||
         !absl::StrContains(output, role)) {
       context_.findings.Report(kExternalOracle,

@@ -77,13 +77,25 @@ class DatabaseTest(ChecksTest):
         """Until the catalog has exactly these addresses, all passing."""
         def found():
             done = self.server.ctl("discover", "-service=db", "-check-interval=1s", *flags, url)
-            self.assertEqual(done.returncode, 0, done.stderr)
-            return self.resolve("db") == sorted(members)
+            return done.returncode == 0 and self.resolve("db") == sorted(members)
         wait_until(f"the members {members}", found, STARTUP)
 
     def resolve(self, name):
         return sorted(self.run_ok("dig", f"@{self.server.host}", "-p8600", "+short", "+tcp",
                                   f"{name}.service.consul").split())
+
+    def services(self, query=""):
+        return [each["Service"] for each in self.instances(self.client, query=query).values()]
+
+    def shorten_rules(self):
+        for rule in ("no-primary", "multiple-primaries"):
+            reply = self.client.request("PUT", f"/v1/alert/rule/{rule}", '{"For": "1s"}')
+            self.assertEqual(reply.status, 200)
+
+    def firing(self):
+        """The rules of the critical alerts."""
+        return [each["Rule"] for each in self.client.request("GET", "/v1/alerts").json()
+                if each["Severity"] == "critical"]
 
     def follows(self, primary):
         """Call it when `primary` has just become one."""
@@ -115,3 +127,31 @@ class DatabaseTest(ChecksTest):
             self.client.request("PUT", f"/v1/agent/service/deregister/{name}")
         time.sleep(1)  # for entries about the closed connections
         self.assertNotRegex(program.log()[before:], errors)
+
+
+class MysqlTest(DatabaseTest):
+    def sql(self, host, text):
+        return self.run_ok(self.need("mariadb"), "--no-defaults", "-uroot", "-N",
+                           "--default-character-set=utf8mb4", f"-S{self.directory}/{host}.sock", "-e", text)
+
+    def start(self, program, host, *flags):
+        return Program(self, program, "--no-defaults", "--user=root", f"--datadir={self.directory}/{host}",
+                       f"--socket={self.directory}/{host}.sock", f"--bind-address={host}",
+                       f"--report-host={host}", f"--server-id={host.split('.')[3]}", "--log-bin=bin",
+                       "--skip-name-resolve", "--character-set-server=utf8mb4", *flags).listening(host, 3306)
+
+    def mariadb(self, host):
+        """With the users `konsul` and `copy`."""
+        self.run_ok(self.need("mariadb-install-db"), "--no-defaults", f"--datadir={self.home(host)}",
+                    "--auth-root-authentication-method=normal", "--skip-test-db", "--innodb-log-file-size=8M")
+        program = self.start(self.need("mariadbd"), host, "--innodb-log-file-size=8M")
+        self.sql(host, f"SET sql_log_bin=0; CREATE USER konsul IDENTIFIED BY '{PASSWORD}';"
+                       "GRANT SLAVE MONITOR, REPLICATION MASTER ADMIN ON *.* TO konsul;"
+                       "CREATE USER copy; GRANT REPLICATION SLAVE ON *.* TO copy")
+        return program
+
+    def mysql(self, host, *flags):
+        program = os.path.realpath(self.need("upstream-mysqld"))  # It finds its plugins from there.
+        self.run_ok(program, "--no-defaults", "--initialize-insecure", "--user=root",
+                    f"--datadir={self.home(host)}")
+        return self.start(program, host, "--mysqlx=OFF", *flags)

@@ -42,6 +42,7 @@ class Brokers(DatabaseTest):
         wait_until("Kafka", lambda: all("Kafka Server started" in each.log() for each in brokers), STARTUP)
         check = {"Kafka": f"{host}:9094", "Username": "konsul", "PasswordFile": self.password}
         self.a_thousand_probes(check, brokers[0], "WARN|ERROR")
+        self.a_thousand_probes({"Kafka": f"{host}:9094"}, brokers[0], "WARN|ERROR|Exception|Failed auth")
         self.refuses_wrong_password(check, "Authentication failed")
         self.discover(f"kafka://{host}:9094", "-username=konsul", f"-password-file={self.password}",
                       "-sasl-mechanism=SCRAM-SHA-512", members=self.hosts[:2])

@@ -5,7 +5,7 @@ import re
 import subprocess
 import unittest
 
-from databases import PASSWORD, STARTUP, DatabaseTest, Program
+from databases import PASSWORD, STARTUP, DatabaseTest, MysqlTest, Program
 from harness import wait_until
 
 
@@ -84,31 +84,13 @@ class Mongo(DatabaseTest):
         self.follows(self.primary(list(members)))
 
 
-class Mysql(DatabaseTest):
-    def sql(self, host, text):
-        return self.run_ok(self.need("mariadb"), "--no-defaults", "-uroot", "-N",
-                           "--default-character-set=utf8mb4", f"-S{self.directory}/{host}.sock", "-e", text)
-
-    def start(self, program, host, *flags):
-        return Program(self, program, "--no-defaults", "--user=root", f"--datadir={self.directory}/{host}",
-                       f"--socket={self.directory}/{host}.sock", f"--bind-address={host}",
-                       f"--report-host={host}", f"--server-id={host.split('.')[3]}", "--log-bin=bin",
-                       "--skip-name-resolve", "--character-set-server=utf8mb4", *flags).listening(host, 3306)
-
+class Mysql(MysqlTest):
     def probes(self, host):
-        return lambda: int(self.sql(host, "SHOW GLOBAL STATUS LIKE 'Com_select'").split()[1])
+        return lambda: int(self.sql(host, "SHOW GLOBAL STATUS LIKE 'Com_show_variables'").split()[1])
 
     def test_mariadb_with_a_lagging_replica(self):
         first, second = hosts = self.hosts[:2]
-        programs = []
-        for host in hosts:
-            self.run_ok(self.need("mariadb-install-db"), "--no-defaults", f"--datadir={self.home(host)}",
-                        "--auth-root-authentication-method=normal", "--skip-test-db",
-                        "--innodb-log-file-size=8M")
-            programs.append(self.start(self.need("mariadbd"), host, "--innodb-log-file-size=8M"))
-            self.sql(host, f"SET sql_log_bin=0; CREATE USER konsul IDENTIFIED BY '{PASSWORD}';"
-                           "GRANT SLAVE MONITOR, REPLICATION MASTER ADMIN ON *.* TO konsul;"
-                           "CREATE USER copy; GRANT REPLICATION SLAVE ON *.* TO copy")
+        programs = [self.mariadb(host) for host in hosts]
         self.sql(second, f"SET GLOBAL read_only=1; CHANGE MASTER TO MASTER_HOST='{first}', "
                          "MASTER_USER='copy', MASTER_DELAY=3600; START SLAVE")
         check = {"MariaDB": first, "Username": "konsul", "PasswordFile": self.password}
@@ -134,19 +116,18 @@ class Mysql(DatabaseTest):
         wait_until("the cluster", lambda: "ON" in self.sql(host, "SHOW STATUS LIKE 'wsrep_ready'"))
         self.sql(host, "CREATE USER konsul")
         self.local(self.client, "a", {"MariaDB": host, "Username": "konsul"})
-        self.expect(self.client, "a", "passing", tags=["primary"])
+        self.expect(self.client, "a", "passing", tags=["primary", "multi-primary"])
         self.sql(host, "SET GLOBAL wsrep_cluster_address=''")
-        self.expect(self.client, "a", "critical", "not synced", [])
+        self.expect(self.client, "a", "critical", "not synced", ["failed-primary"])
 
     def test_mysql_with_its_default_login(self):
-        host, program = self.hosts[0], self.need("upstream-mysqld")
-        self.run_ok(program, "--no-defaults", "--initialize-insecure", "--user=root",
-                    f"--datadir={self.home(host)}")
-        server = self.start(program, host, "--mysqlx=OFF")
+        host = self.hosts[0]
+        server = self.mysql(host)
         self.sql(host, f"CREATE USER konsul IDENTIFIED BY '{PASSWORD}'")
         plain = {"MySQL": host, "Username": "konsul", "PasswordFile": self.password}
         self.local(self.client, "plain", {**plain, "Interval": "1h"})
-        self.expect(self.client, "plain", "critical", "needs UseTLS")
+        self.expect(self.client, "plain", "warning", "needs the privilege REPLICATION CLIENT", ["primary"])
+        self.sql(host, "GRANT REPLICATION CLIENT ON *.* TO konsul")
         self.local(self.client, "verified", {**plain, "UseTLS": True, "Interval": "1h"})
         self.expect(self.client, "verified", "critical", "certificate")
         check = {**plain, "UseTLS": True, "TLSSkipVerify": True}

@@ -27,12 +27,16 @@ class Local(ChecksTest):
         self.assertEqual(redis.connections, 1)
         redis.role = None
         self.expect(server.api, "a", "critical", tags=["v1"])
+        redis.role = "master"
+        self.expect(server.api, "a", "passing", tags=["v1", "primary"])
+        redis.role = None
+        self.expect(server.api, "a", "critical", tags=["v1", "failed-primary"])
 
     def test_the_roles_of_keydb_and_dragonfly(self):
         server = self.single()
-        for role, tag in ("active-replica", "primary"), ("replica", "replica"):
+        for role, tags in ("active-replica", ["primary", "multi-primary"]), ("replica", ["replica"]):
             self.local(server.api, role, {"Redis": stubs.Redis(self, server.host, role).address})
-            self.expect(server.api, role, "passing", tags=[tag])
+            self.expect(server.api, role, "passing", tags=tags)
 
     def test_more_checks_than_kept_connections(self):
         server = self.single()

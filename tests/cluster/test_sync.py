@@ -183,7 +183,8 @@ class Sync(SyncTest):
             return stubs.tcp(self, self.host, talk)
         server, command = self.single(), ("discover", "-service=db")
         starting = postgres((b"E", b"C57P03\0Mthe database system is starting up\0\0"))
-        alone = postgres((b"R", bytes(4)), (b"Z", b"I"), (b"Z", b"I"))
+        ready, row = (b"Z", b"I"), (b"D", b"\0\3" + b"\0\0\0\1f" * 3)
+        alone = postgres((b"R", bytes(4)), ready, row, ready, row, ready, ready, ready)
         self.ctl(server, *command, f"postgresql://{alone}")
         self.assertIn("starting up", self.ctl(server, *command, f"postgresql://{starting}"))
 

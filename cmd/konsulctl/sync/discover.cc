@@ -1,6 +1,5 @@
 // `konsulctl discover`: registers the members of a replica set or broker cluster.
 #include <boost/json.hpp>
-#include <deque>
 #include <map>
 #include <set>
 
@@ -13,6 +12,7 @@
 #include "cmd/konsulctl/input.h"
 #include "cmd/konsulctl/outside.h"
 #include "cmd/konsulctl/snapshot_text.h"
+#include "cmd/konsulctl/sync/members.h"
 #include "cmd/konsulctl/sync/reconcile.h"
 #include "cmd/konsulctl/sync/sync.h"
 #include "core/agent/check_options.h"
@@ -28,102 +28,96 @@ namespace sync {
 namespace {
 
 namespace json = boost::json;
+using protocols::Description;
 using record::JsonView;
-using Endpoints = std::vector<env::Endpoint>;
 
-constexpr size_t kMembersMax = 1024;
 constexpr Duration kMemberTimeout = 10s;
+constexpr size_t kListBytesMax = 32 << 20;
 
-// The members as they are known from round to round.
-struct Crawler {
-  // The monitoring ports of other members are assumed to be the same.
-  absl::StatusOr<Endpoints> PeersByHttp(const env::Endpoint& server, const std::string& password) {
-    const absl::string_view type = check.Type();
-    http::Request request;
-    if (!check.username.empty()) {
-      request.headers.Set("Authorization",
-                          "Basic " + absl::Base64Escape(check.username + ":" + password));
-    }
-    request.target = type == "nats"       ? "/routez"
-                     : type == "rabbitmq" ? "/api/nodes"
-                                          : "/_nodes/http";
-    const std::string url = (check.use_tls ? "https://" : "http://") + server.ToString();
-    const Instant deadline = web.env.After(kMemberTimeout);
-    KONSUL_ASSIGN_OR_RETURN(const std::string body, web.Retry(url, deadline, [&] {
-      return web.Send(url, request, deadline);
-    }));
-    KONSUL_ASSIGN_OR_RETURN(const json::value value, record::ParseJson(body));
-    const JsonView reply(value);
-    if (type == "nats"       ? !reply["server_id"]
-        : type == "rabbitmq" ? !value.is_array()
-                             : !reply["nodes"]) {
-      return absl::UnavailableError(url + " returned no list of members");
-    }
-    Endpoints peers;
-    for (const JsonView route : reply["routes"].List())
-      peers.push_back({route["ip"].Text(), server.port});
-    for (const JsonView node : reply.List()) {
-      const std::string name = node["name"].Text();
-      peers.push_back({name.substr(name.find('@') + 1), server.port});
-    }
-    for (const auto& [id, node] : reply["nodes"].Members()) {
-      const std::string address = node["http"]["publish_address"].Text();  // [NAME/]IP:PORT
-      const auto peer = env::Endpoint::Parse(address.substr(address.find('/') + 1));
-      if (peer.ok()) peers.push_back(*peer);
-    }
-    return peers;
+// The monitoring ports of the other members are assumed to be the same.
+Description DescribeNats(JsonView reply, uint16_t port) {
+  Description server = {.id = reply["server_id"].Text()};
+  std::set<std::string> others;
+  for (const JsonView route : reply["routes"].List()) {
+    server.peers.push_back({route["ip"].Text(), port});
+    others.insert(route["remote_id"].Text());
   }
+  server.running += others.size();
+  return server;
+}
 
-  absl::StatusOr<Endpoints> PeersOf(const env::Endpoint& server, const std::string& password) {
-    if (!check.System()->protocol) return PeersByHttp(server, password);
-    const Instant deadline = web.env.After(kMemberTimeout);
-    KONSUL_ASSIGN_OR_RETURN(
-        const auto connection,
-        protocols::Connection::Open(web.env, web.env.network,
-                                    agent::TargetOf(check, server, password, &web.tls), deadline));
-    return connection->ListPeers(deadline);
+Description DescribeRabbitMq(JsonView reply, uint16_t port) {
+  Description server;
+  for (const JsonView node : reply.List()) {
+    const std::string name = node["name"].Text();
+    server.peers.push_back({name.substr(name.find('@') + 1), port});
   }
+  return server;
+}
 
-  // The members are the addresses that reachable members list. The seed may be an alias of one of
-  // them, so it counts only if there is no other member.
-  absl::StatusOr<std::set<env::Endpoint>> Crawl(const Round& round, const std::string& password) {
-    std::set<env::Endpoint> listed, seen(known.begin(), known.end()), alone;
-    seen.insert(seed);
-    std::deque<env::Endpoint> queue(seen.begin(), seen.end());
-    absl::Status unreachable;
-    for (; !queue.empty(); queue.pop_front()) {
-      const absl::StatusOr<Endpoints> peers = PeersOf(queue.front(), password);
-      const absl::Status status = Annotate(peers.status(), queue.front().ToString());
-      if (!status.ok() && !absl::IsUnavailable(status) && !absl::IsDeadlineExceeded(status)) {
-        return status;
-      }
-      unreachable.Update(status);
-      if (!status.ok()) continue;
-      if (peers->empty()) alone.insert(queue.front());
-      for (const env::Endpoint& peer : *peers) {
-        listed.insert(peer);
-        if (seen.insert(peer).second) queue.push_back(peer);
-      }
-      if (seen.size() > kMembersMax) return absl::OutOfRangeError("more than 1,024 members");
-    }
-    // A promoted replica may have no peers yet.
-    for (const env::Endpoint& each : alone) {
-      if (known.contains(each) || (listed.empty() && known.empty())) listed.insert(each);
-    }
-    if (listed.empty())
-      return unreachable.ok() ? absl::UnavailableError("no members") : unreachable;
-    // The listing is partial while a member is down, so nothing is removed without -prune.
-    if (!unreachable.ok()) round.Warn(unreachable.message());
-    if (!unreachable.ok() && !round.parsed.GetBool("prune"))
-      listed.insert(known.begin(), known.end());
-    return listed;
+// A certificate often has only the name.
+Description DescribeElasticsearch(JsonView reply, bool use_tls) {
+  Description server;
+  for (const auto& [id, node] : reply["nodes"].Members()) {
+    const std::string address = node["http"]["publish_address"].Text();  // [NAME/]IP:PORT
+    const size_t slash = address.find('/');
+    absl::StatusOr<env::Endpoint> peer = env::Endpoint::Parse(address.substr(slash + 1));
+    if (!peer.ok()) continue;
+    if (use_tls && slash != std::string::npos && slash > 0) peer->host = address.substr(0, slash);
+    server.peers.push_back(*peer);
   }
+  return server;
+}
 
-  const cloud::Web& web;
-  const agent::CheckDefinition& check;
-  const env::Endpoint seed;
-  std::set<env::Endpoint> known = {};
-};
+// As the agents' checks do: with the same TLS settings, and without a proxy.
+absl::StatusOr<http::Response> Get(const cloud::Web& web, const agent::CheckDefinition& check,
+                                   const env::Endpoint& server, const http::Request& request) {
+  const env::Env& env = web.env;
+  const auto with_tls = agent::TargetOf(check, server, "", &web.tls).tls;
+  const std::unique_ptr<env::Network> secure = with_tls ? with_tls(env.network) : nullptr;
+  http::Client client({env.clock, secure ? *secure : env.network, env.disk, env.random, env.secrets,
+                       env.scheduler, env.logger},
+                      server, {.limits = {.body_bytes_max = kListBytesMax}});
+  return client.Do(request, env.After(kMemberTimeout));
+}
+
+absl::StatusOr<Description> DescribeByHttp(const cloud::Web& web,
+                                           const agent::CheckDefinition& check,
+                                           const env::Endpoint& server,
+                                           const std::string& password) {
+  const absl::string_view type = check.Type();
+  http::Request request;
+  if (!check.username.empty()) {
+    request.headers.Set("Authorization",
+                        "Basic " + absl::Base64Escape(check.username + ":" + password));
+  }
+  request.target = type == "nats" ? "/routez" : type == "rabbitmq" ? "/api/nodes" : "/_nodes/http";
+  KONSUL_ASSIGN_OR_RETURN(const http::Response response, Get(web, check, server, request));
+  if (response.status != 200) {
+    return absl::Status(response.status >= 500 ? absl::StatusCode::kUnavailable
+                                               : absl::StatusCode::kFailedPrecondition,
+                        absl::StrCat(request.target, " returned ", response.status, ": ",
+                                     response.body.substr(0, 300)));
+  }
+  KONSUL_ASSIGN_OR_RETURN(const json::value value, record::ParseJson(response.body));
+  const JsonView reply(value);
+  if (type == "nats" && reply["server_id"]) return DescribeNats(reply, server.port);
+  if (type == "rabbitmq" && value.is_array()) return DescribeRabbitMq(reply, server.port);
+  if (type == "elasticsearch" && reply["nodes"]) return DescribeElasticsearch(reply, check.use_tls);
+  return absl::FailedPreconditionError(request.target + " returned no list of members");
+}
+
+absl::StatusOr<Description> Describe(const cloud::Web& web, const agent::CheckDefinition& check,
+                                     const protocols::Scope& scope, const env::Endpoint& server,
+                                     const std::string& password) {
+  if (!check.System()->protocol) return DescribeByHttp(web, check, server, password);
+  const Instant deadline = web.env.After(kMemberTimeout);
+  KONSUL_ASSIGN_OR_RETURN(
+      const auto connection,
+      protocols::Connection::Open(web.env, web.env.network,
+                                  agent::TargetOf(check, server, password, &web.tls), deadline));
+  return connection->Describe(scope, deadline);
+}
 
 // The Definition of the members' checks, for the address in the URL.
 absl::StatusOr<json::object> DefinitionOf(const flags::Parsed& parsed) {
@@ -143,10 +137,13 @@ absl::StatusOr<json::object> DefinitionOf(const flags::Parsed& parsed) {
   for (const auto& [flag, member] :
        {std::pair("username", "Username"), std::pair("password-file", "PasswordFile"),
         std::pair("database", "Database"), std::pair("sasl-mechanism", "SASLMechanism"),
-        std::pair("max-lag", "MaxLag")}) {
+        std::pair("max-lag", "MaxLag"), std::pair("source-server-name", "TLSServerName")}) {
     if (parsed.Has(flag)) check[member] = parsed.Get(flag);
   }
   if (parsed.GetBool("use-tls")) check["UseTLS"] = true;
+  if (parsed.GetBool("tls-skip-verify")) check["TLSSkipVerify"] = true;
+  if (parsed.GetBool("all-shards") && url.first != "redis")
+    return absl::InvalidArgumentError("-all-shards is for Redis Cluster");
   return check;
 }
 
@@ -160,19 +157,26 @@ absl::StatusOr<Outcome> RunDiscover(Api& api, client::Host& host, const flags::P
   KONSUL_ASSIGN_OR_RETURN(const agent::CheckDefinition check, agent::ReadCheck(serialize(named)));
   KONSUL_ASSIGN_OR_RETURN(const auto outside,
                           Outside::Open(api.env(), parsed.Get("source-ca-file")));
-  Crawler crawler = {outside->web, check, *check.NativeEndpoint()};
+  const protocols::Scope scope = {.group = service, .all_shards = parsed.GetBool("all-shards")};
   const std::string member(check.System()->member);
   const auto list = [&](Round& round) -> absl::StatusOr<Instances> {
     KONSUL_ASSIGN_OR_RETURN(const std::string password, agent::ReadPassword(ReadFile, check));
     KONSUL_ASSIGN_OR_RETURN(const json::array checks, ReadOwned(round, "/v1/health/state/any"));
-    crawler.known.clear();
+    std::set<env::Endpoint> known;
     for (const json::value& each : checks) {
       const auto address = env::Endpoint::Parse(JsonView(each)["Definition"][member].Text());
-      if (address.ok()) crawler.known.insert(*address);
+      if (address.ok()) known.insert(*address);
     }
-    KONSUL_ASSIGN_OR_RETURN(const std::set<env::Endpoint> members, crawler.Crawl(round, password));
+    KONSUL_ASSIGN_OR_RETURN(const Members members,
+                            FindMembers(*check.NativeEndpoint(), known, parsed.GetBool("prune"),
+                                        [&](const env::Endpoint& server) {
+                                          return Describe(outside->web, check, scope, server,
+                                                          password);
+                                        }));
+    for (const std::string& warning : members.warnings) round.Warn(warning);
+    round.incomplete = members.incomplete;
     Instances instances;
-    for (const env::Endpoint& each : members) {
+    for (const env::Endpoint& each : members.addresses) {
       definition[member] = each.ToString();
       instances.push_back(
           {.id = each.ToString(), .service = service, .address = each, .check = definition});
@@ -203,9 +207,13 @@ Command DiscoverCommand() {
            {"database", Kind::kString, "NAME", "Database, for PostgreSQL and MongoDB."},
            {"sasl-mechanism", Kind::kString, "NAME", "For Kafka. Default: PLAIN."},
            {"use-tls", Kind::kBool, "", "Connect to the members with TLS."},
+           {"tls-skip-verify", Kind::kBool, "", "Accept any certificate of a member."},
+           {"source-server-name", Kind::kString, "NAME",
+            "The name in all members' certificates. Default: each one's address."},
+           {"all-shards", Kind::kBool, "", "Register every shard of a Redis Cluster."},
            {"max-lag", Kind::kString, "DURATION", "A replica with more lag is critical."},
            {"check-interval", Kind::kString, "DURATION", "Interval of the checks. Default: 5s."},
-           {"prune", Kind::kBool, "", "Also remove members while some are unreachable."}}),
+           {"prune", Kind::kBool, "", "Remove members that are down, unless another lists them."}}),
       1,
       1,
       sync::RunDiscover};

@@ -26,7 +26,9 @@ constexpr Duration kSessionTtl = 15s, kRoundTimeout = 10min;
 struct Loop {
   absl::Status Once() {
     round.deadline = round.api.env().After(kRoundTimeout);
-    const absl::Status status = run(round);
+    round.incomplete = absl::OkStatus();
+    absl::Status status = run(round);
+    status.Update(round.incomplete);
     ++(status.ok() ? successes : failures);
     if (status.ok()) last_success = round.api.env().clock.WallNow();
     return status;

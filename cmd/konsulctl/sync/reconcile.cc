@@ -13,9 +13,9 @@
 #include "cmd/konsulctl/json.h"
 #include "core/agent/definition.h"
 #include "core/agent/external.h"
-#include "core/agent/result_tags.h"
 #include "core/base/hash.h"
 #include "core/base/status.h"
+#include "core/catalog/roles.h"
 #include "core/record/json_view.h"
 
 namespace konsul::ctl::sync {
@@ -113,9 +113,10 @@ absl::Status Put(Round& round, absl::string_view kind, const std::string& name,
   // The result of an unchanged check stays, with the tags that it has set.
   const std::string check_digest = absl::StrCat(absl::Hex(HashContent(serialize(check))));
   const bool keeps_check = stored.probe_check["Notes"].Text() == check_digest;
-  const std::string role(agent::RoleIn(stored.probe_check["ServiceTags"].Texts()));
-  if (keeps_check && !role.empty() && agent::RoleIn(JsonView(service, "Tags").Texts()).empty()) {
-    service["Tags"].as_array().emplace_back(role);
+  const absl::string_view role = catalog::RoleIn(stored.probe_check["ServiceTags"].Texts());
+  if (keeps_check && catalog::RoleIn(JsonView(service, "Tags").Texts()).empty()) {
+    for (const std::string& tag : catalog::TagsOfRole(role))
+      service["Tags"].as_array().emplace_back(tag);
   }
   json::array operations = {
       Operation(

@@ -34,8 +34,8 @@ Connection::~Connection() { protocol_->Close(); }
 
 absl::StatusOr<Report> Connection::Check(Instant deadline) {
   protocol_->Begin(deadline);
-  Report report;
-  KONSUL_ASSIGN_OR_RETURN(report.role, protocol_->QueryRole());
+  KONSUL_ASSIGN_OR_RETURN(Standing standing, protocol_->QueryRole());
+  Report report = {.role = standing.role, .warning = std::move(standing.warning)};
   if (report.role != Role::kReplica) return report;
   if (lag_error_.empty()) {
     const auto lag = protocol_->QueryLag();
@@ -45,12 +45,17 @@ absl::StatusOr<Report> Connection::Check(Instant deadline) {
     report.stopped = lag.ok() && !report.lag;
   }
   report.lag_error = lag_error_;
+  report.lag_doubt = protocol_->lag_doubt;
   return report;
 }
 
-absl::StatusOr<std::vector<env::Endpoint>> Connection::ListPeers(Instant deadline) {
+absl::StatusOr<Description> Connection::Describe(const Scope& scope, Instant deadline) {
   protocol_->Begin(deadline);
-  return protocol_->ListPeers();
+  return protocol_->Describe(scope);
 }
+
+bool Connection::is_reusable() const { return protocol_->IsReusable(); }
+
+Progress& Connection::progress() { return protocol_->progress; }
 
 }  // namespace konsul::protocols

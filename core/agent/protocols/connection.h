@@ -10,6 +10,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -25,7 +26,13 @@ namespace konsul::protocols {
 inline constexpr size_t kResponseBytesMax = 1 << 20;  // of all responses in one call
 
 enum class System : uint8_t { kPostgres, kMysql, kRedis, kMongo, kKafka };
-enum class Role : uint8_t { kNone, kPrimary, kReplica };
+enum class Role : uint8_t {
+  kNone,
+  kPrimary,        // it replicates from nobody, or leads its group, and accepts writes
+  kMultiPrimary,   // a primary of a cluster that has several by design
+  kFailedPrimary,  // it replicates from nobody, but refuses writes
+  kReplica
+};
 
 struct Target {
   System system = System::kPostgres;
@@ -39,11 +46,34 @@ struct Target {
 
 struct Report {
   Role role = Role::kNone;
+  std::string warning = {};  // why the server is impaired, or its role is uncertain
   // Of a replica: the lag, or why it is unknown.
   std::optional<Duration> lag = std::nullopt;
   bool stopped = false;  // it receives nothing from a primary
   std::string lag_error = {};
+  std::string lag_doubt = {};  // why the lag may be higher
 };
+
+// Which servers count as members.
+struct Scope {
+  std::string group = {};   // chooses among the primaries of a Redis Sentinel
+  bool all_shards = false;  // of a Redis Cluster
+};
+
+// What a server knows of itself and its cluster.
+struct Description {
+  // The same at each address of the server, until it restarts. Empty if `peers` lists all members,
+  // each at the address that the cluster advertises.
+  std::string id = {};
+  std::string cluster = {};  // the same for all members; may be empty
+  bool is_member = true;     // a Sentinel is not
+  // With an ID, these addresses may be wrong, or lead to the same server.
+  std::vector<env::Endpoint> peers = {};
+  size_t running = 1;  // the members that it knows to be running, itself included
+};
+
+// The time at which each replication link first showed its present position.
+using Progress = std::map<std::string, Instant>;
 
 class Protocol;
 
@@ -58,9 +88,11 @@ class Connection {
   ~Connection();
 
   absl::StatusOr<Report> Check(Instant deadline);
-  // The other members that this server knows of. The list may include the server itself.
-  absl::StatusOr<std::vector<env::Endpoint>> ListPeers(Instant deadline);
+  absl::StatusOr<Description> Describe(const Scope& scope, Instant deadline);
   Instant opened() const { return opened_; }
+  bool is_reusable() const;
+  // A connection that replaces another one takes this over, so that a silent link still shows.
+  Progress& progress();
 
  private:
   Connection(std::unique_ptr<Protocol> protocol, Instant opened);

@@ -34,17 +34,21 @@ class Kafka final : public Protocol {
   }
 
   // Leadership is per partition, so a broker has no role.
-  absl::StatusOr<Role> QueryRole() override {
+  absl::StatusOr<Standing> QueryRole() override {
     KONSUL_ASSIGN_OR_RETURN(const std::string reply, Call(kApiVersions, 0, ""));
     Cursor fields(reply);
     const uint64_t error = fields.Big(2);
     fields.Take(fields.Big(4) * 6);
     if (error != 0) return Refused(absl::StrCat("ApiVersions returned error ", error));
     if (!fields.ok() || !fields.rest().empty()) return Foreign(reply);
-    return Role::kNone;
+    return Standing{};
   }
 
-  absl::StatusOr<std::vector<env::Endpoint>> ListPeers() override {
+  // Before a login, a SASL listener accepts only one ApiVersions, and logs an exception for
+  // another.
+  bool IsReusable() const override { return !target_.user.empty(); }
+
+  absl::StatusOr<Description> Describe(const Scope&) override {
     // No topics, and none to create.
     KONSUL_ASSIGN_OR_RETURN(const std::string reply, Call(kMetadata, 4, Big(0, 5)));
     Cursor fields(reply);
@@ -57,7 +61,7 @@ class Kafka final : public Protocol {
       ReadText(fields);  // rack
     }
     if (!fields.ok()) return Foreign(reply);
-    return peers;
+    return Description{.peers = std::move(peers)};
   }
 
  private:

@@ -93,12 +93,12 @@ class Mongo final : public Protocol {
   }
 
   // Every version has isMaster; `hello` needs 4.4.2.
-  absl::StatusOr<Role> QueryRole() override {
+  absl::StatusOr<Standing> QueryRole() override {
     KONSUL_ASSIGN_OR_RETURN(const auto reply, Call(BsonNumber("isMaster", 1)));
     const JsonView server(reply);
-    if (server["arbiterOnly"].IsTrue() || server["msg"].Text() == "isdbgrid") return Role::kNone;
-    if (server["ismaster"].IsTrue()) return Role::kPrimary;
-    if (server["secondary"].IsTrue()) return Role::kReplica;
+    if (server["arbiterOnly"].IsTrue() || server["msg"].Text() == "isdbgrid") return Standing{};
+    if (server["ismaster"].IsTrue()) return Standing{Role::kPrimary};
+    if (server["secondary"].IsTrue()) return Standing{Role::kReplica};
     return Refused("the server is neither primary nor secondary");
   }
 
@@ -113,7 +113,7 @@ class Mongo final : public Protocol {
     return primary ? ParseSeconds(absl::StrCat((*primary - own) / 1000)) : std::nullopt;
   }
 
-  absl::StatusOr<std::vector<env::Endpoint>> ListPeers() override {
+  absl::StatusOr<Description> Describe(const Scope&) override {
     KONSUL_ASSIGN_OR_RETURN(const auto reply, Call(BsonNumber("isMaster", 1)));
     std::vector<env::Endpoint> peers;
     for (const char* list : {"hosts", "passives"}) {
@@ -121,7 +121,7 @@ class Mongo final : public Protocol {
         KONSUL_ASSIGN_OR_RETURN(peers.emplace_back(), env::Endpoint::Parse(address));
       }
     }
-    return peers;
+    return Description{.peers = std::move(peers)};
   }
 
  private:

@@ -1,202 +1,292 @@
-// The client protocol of MySQL and MariaDB:
-// https://dev.mysql.com/doc/dev/mysql-server/latest/PAGE_PROTOCOL.html
+// The replication state of MySQL and MariaDB: replicas, Group Replication and Galera.
 #include <algorithm>
-#include <map>
+#include <array>
+#include <chrono>
+#include <set>
 
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_replace.h"
-#include "core/agent/protocols/protocol.h"
+#include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
+#include "core/agent/protocols/mysql_client.h"
 #include "core/base/status.h"
 
 namespace konsul::protocols {
 namespace {
 
-class Mysql final : public Protocol {
+class Mysql final : public MysqlClient {
  public:
-  using Protocol::Protocol;
+  using MysqlClient::MysqlClient;
 
-  absl::Status LogIn() override {
-    constexpr uint64_t kProtocol41 = 1 << 9, kSsl = 1 << 11, kSecure = 1 << 15, kPlugins = 1 << 19;
-    constexpr uint64_t kUtf8 = 45;
-    KONSUL_ASSIGN_OR_RETURN(const std::string greeting, Receive());
-    Cursor fields(greeting);
-    const uint64_t version = fields.Little(1);
-    is_mariadb_ = absl::StrContains(fields.Terminated(), "MariaDB");
-    fields.Take(4);  // connection ID
-    std::string nonce(fields.Take(8));
-    fields.Take(1);
-    const uint64_t capabilities = fields.Little(2);
-    fields.Take(16);  // character set, status, more capabilities, nonce size, filler
-    absl::StrAppend(&nonce, fields.Take(12));
-    fields.Take(1);
-    std::string plugin = absl::StartsWith(fields.rest(), kSha2) ? kSha2 : kNative;
-    if (version != 10 || !fields.ok()) return Foreign(greeting);
-    if (target_.tls && (capabilities & kSsl) == 0) return Refused("the server has no TLS");
-
-    const std::string head =
-        absl::StrCat(Little(kProtocol41 | kSecure | kPlugins | (target_.tls ? kSsl : 0), 4),
-                     Little(kResponseBytesMax, 4), Little(kUtf8, 1), Little(0, 23));
-    if (target_.tls) KONSUL_RETURN_IF_ERROR(Send(head));
-    KONSUL_RETURN_IF_ERROR(StartTls());
-    const std::string proof = Proof(plugin, nonce);
-    KONSUL_RETURN_IF_ERROR(Send(absl::StrCat(head, Terminated(target_.user),
-                                             Little(proof.size(), 1), proof, Terminated(plugin))));
-    KONSUL_RETURN_IF_ERROR(Authenticate());
-    goodbye_ = Little(1, 4) + '\x01';  // COM_QUIT
-    return absl::OkStatus();
-  }
-
-  // Aurora's readers set only the second variable.
-  absl::StatusOr<Role> QueryRole() override {
-    KONSUL_ASSIGN_OR_RETURN(Rows rows, Query("SELECT @@read_only AS a, @@innodb_read_only AS b"));
-    if (rows.size() != 1) return Foreign("no row");
-    KONSUL_RETURN_IF_ERROR(CheckGalera());
-    const auto is_off = [](const std::string& value) { return value == "0" || value == "OFF"; };
-    return is_off(rows[0]["a"]) && is_off(rows[0]["b"]) ? Role::kPrimary : Role::kReplica;
+  absl::StatusOr<Standing> QueryRole() override {
+    KONSUL_RETURN_IF_ERROR(ReadVariables());
+    if (IsGalera()) KONSUL_RETURN_IF_ERROR(RequireSyncedWithGalera());
+    if (IsInGroup()) return RoleInGroup();
+    // Aurora's readers share the writer's storage, and have no source.
+    if (IsOn("innodb_read_only")) return Standing{Role::kReplica};
+    KONSUL_ASSIGN_OR_RETURN(const std::optional<Rows> sources, ListSources());
+    if (!sources) return RoleWithoutPrivilege();
+    sources_ = *sources;
+    if (IsOn("read_only")) {
+      if (!sources_.empty() || IsGalera()) return Standing{Role::kReplica};
+      return Standing{Role::kFailedPrimary, "it is read_only, and has no replication source"};
+    }
+    if (sources_.empty()) return Standing{IsGalera() ? Role::kMultiPrimary : Role::kPrimary};
+    return RoleOfWritableReplica();
   }
 
   absl::StatusOr<std::optional<Duration>> QueryLag() override {
-    KONSUL_ASSIGN_OR_RETURN(Rows rows, Show("SHOW REPLICA STATUS", "SHOW SLAVE STATUS"));
-    if (rows.empty()) return Refused("the server has no replication source");
+    if (IsInGroup()) return LagInGroup();
+    if (IsOn("innodb_read_only")) return Refused("the server has no replication source");
+    if (denied_.contains(SourcesStatement())) return Refused(SourcesAdvice());
     Duration worst{};
-    for (Row& row : rows) {
-      const std::optional<Duration> lag = ParseSeconds(row["Seconds_Behind_Source"]);
+    for (Row& source : sources_) {
+      const std::optional<Duration> lag = ParseSeconds(source["Seconds_Behind_Source"]);
       if (!lag) return std::nullopt;
       worst = std::max(worst, *lag);
     }
-    return worst;
+    KONSUL_ASSIGN_OR_RETURN(const Duration silence, LongestSilence());
+    return std::max(worst, silence);
   }
 
-  absl::StatusOr<std::vector<env::Endpoint>> ListPeers() override {
-    std::vector<env::Endpoint> peers;
-    KONSUL_ASSIGN_OR_RETURN(Rows sources, Show("SHOW REPLICA STATUS", "SHOW SLAVE STATUS"));
-    for (Row& row : sources) AddPeer(row["Source_Host"], row["Source_Port"], peers);
-    KONSUL_ASSIGN_OR_RETURN(Rows replicas, Show("SHOW REPLICAS", "SHOW SLAVE HOSTS"));
-    for (Row& row : replicas) {
-      if (row["Host"].empty()) return Refused("a replica has no address: set its report_host");
-      AddPeer(row["Host"], row["Port"], peers);
-    }
-    return peers;
+  absl::StatusOr<Description> Describe(const Scope&) override {
+    KONSUL_RETURN_IF_ERROR(ReadVariables());
+    Description server;
+    // MariaDB has no UUID, and the nodes of a Galera cluster may share their server_id.
+    for (const char* name : {"server_uuid", "server_id", "hostname", "port", "datadir"})
+      absl::StrAppend(&server.id, variables_[name], " ");
+    KONSUL_ASSIGN_OR_RETURN(std::optional<Rows> sources, ListSources());
+    if (!sources) return Refused(SourcesAdvice());
+    for (Row& row : *sources) AddPeer(row["Source_Host"], row["Source_Port"], server.peers);
+    KONSUL_ASSIGN_OR_RETURN(std::optional<Rows> replicas, ListReplicas());
+    if (!replicas) return Refused(ReplicasAdvice());
+    for (Row& row : *replicas) AddPeer(row["Host"], row["Port"], server.peers);
+    server.running += replicas->size();
+    if (IsInGroup()) KONSUL_RETURN_IF_ERROR(AddGroup(server));
+    if (IsGalera()) KONSUL_RETURN_IF_ERROR(AddGaleraNodes(server));
+    return server;
   }
 
  private:
-  using Row = std::map<std::string, std::string>;  // NULL is empty
-  using Rows = std::vector<Row>;
-  static constexpr char kNative[] = "mysql_native_password", kSha2[] = "caching_sha2_password";
-  static constexpr size_t kColumnsMax = 256, kRowsMax = 1024;
+  static constexpr char kGroupAdvice[] =
+      "to read the state of its group, the user needs SELECT on performance_schema";
 
-  absl::Status Send(absl::string_view packet) {
-    return Write(absl::StrCat(Little(packet.size(), 3), Little(sequence_++, 1), packet));
+  absl::Status ReadVariables() {
+    KONSUL_ASSIGN_OR_RETURN(
+        Rows rows,
+        Query("SHOW GLOBAL VARIABLES WHERE Variable_name IN ('read_only', 'innodb_read_only', "
+              "'server_id', 'server_uuid', 'hostname', 'port', 'datadir', 'wsrep_provider', "
+              "'auto_increment_increment', 'group_replication_group_name', 'wsrep_on', "
+              "'group_replication_single_primary_mode')"));
+    variables_.clear();
+    for (Row& row : rows) variables_[row["Variable_name"]] = row["Value"];
+    return variables_.contains("read_only") ? absl::OkStatus() : Foreign("no read_only");
   }
 
-  // Never empty.
-  absl::StatusOr<std::string> Receive() {
-    KONSUL_ASSIGN_OR_RETURN(const std::string head, Read(4));
-    Cursor fields(head);
-    const uint64_t size = fields.Little(3), sequence = fields.Little(1);
-    // An error that the server sends on its own, as at shutdown, starts a new sequence.
-    if (size == 0 || (sequence != sequence_++ && sequence != 0)) return Foreign(head);
-    KONSUL_ASSIGN_OR_RETURN(std::string packet, Read(size));
-    if (packet[0] != '\xff') return packet;
-    Cursor error(packet);
-    error.Take(1);
-    error_code_ = error.Little(2);
-    if (absl::StartsWith(error.rest(), "#")) error.Take(6);
-    return Refused(absl::StrCat(error.rest(), " (error ", error_code_, ")"));
+  // MariaDB's read_only has several values that mean ON.
+  bool IsOn(const char* name) {
+    const std::string& value = variables_[name];
+    return !value.empty() && value != "OFF" && value != "0" && value != "none";
+  }
+  bool IsInGroup() { return IsOn("group_replication_group_name"); }
+  // Percona's wsrep_on is a session variable.
+  bool IsGalera() { return IsOn("wsrep_provider") && variables_["wsrep_on"] != "OFF"; }
+
+  // Nothing if the user may not run it. That is not tried again, since each refusal is logged. A
+  // server that lacks the statement or the table has no rows.
+  absl::StatusOr<std::optional<Rows>> QueryIfAllowed(const std::string& text) {
+    constexpr uint64_t kTableDenied = 1142, kPrivilegeDenied = 1227;
+    constexpr uint64_t kNoColumn = 1054, kNoTable = 1146, kUnsupported = 1235;
+    if (denied_.contains(text)) return std::nullopt;
+    absl::StatusOr<Rows> rows = Query(text);
+    if (rows.ok()) return *std::move(rows);
+    constexpr std::array kLacking = {kNoColumn, kNoTable, kSyntaxError, kUnsupported};
+    if (std::ranges::count(kLacking, error_code_) > 0) return Rows();
+    if (error_code_ != kTableDenied && error_code_ != kPrivilegeDenied) return rows.status();
+    denied_.insert(text);
+    return std::nullopt;
   }
 
-  std::string Proof(absl::string_view plugin, const std::string& nonce) const {
-    if (target_.password.empty()) return "";
-    const char* const algorithm = plugin == kSha2 ? "SHA256" : "SHA1";
-    const std::string once = Digest(algorithm, target_.password), twice = Digest(algorithm, once);
-    return Xor(once, Digest(algorithm, plugin == kSha2 ? twice + nonce : nonce + twice));
+  // MySQL 8.0.22 renamed the statements, and 8.4 removed the old names.
+  std::string SourcesStatement() const {
+    if (is_mariadb_) return "SHOW ALL SLAVES STATUS";
+    return is_legacy_ ? "SHOW SLAVE STATUS" : "SHOW REPLICA STATUS";
+  }
+  std::string SourcesAdvice() const {
+    return absl::StrCat("to read the replication state, the user needs the privilege ",
+                        is_mariadb_ ? "SLAVE MONITOR" : "REPLICATION CLIENT");
   }
 
-  // A login that cannot succeed is still completed: the server blocks hosts that abort them.
-  absl::Status Authenticate() {
-    std::string advice;
-    while (true) {
-      const absl::StatusOr<std::string> packet = Receive();
-      if (!packet.ok()) return advice.empty() ? packet.status() : Annotate(packet.status(), advice);
-      Cursor fields(*packet);
-      const uint64_t kind = fields.Little(1);
-      if (kind == 0) return absl::OkStatus();
-      if (kind == 1 && fields.rest() == "\x03") continue;  // the server had the password cached
-      if (kind != 1 && kind != 0xfe) return Foreign(*packet);
-      const absl::string_view plugin = kind == 1 ? "" : fields.Terminated();
-      const bool is_clear =
-          kind == 1 || plugin == "mysql_clear_password" || plugin == "sha256_password";
-      std::string reply = "?";
-      if (plugin == kNative || plugin == kSha2) {
-        reply = Proof(plugin, std::string(fields.Take(20)));
-      } else if (is_clear && target_.tls) {
-        reply = Terminated(target_.password);
-      } else {
-        advice = is_clear ? "this login needs UseTLS" : absl::StrCat(plugin, " is not supported");
-      }
-      KONSUL_RETURN_IF_ERROR(Send(reply));
+  std::string ReplicasAdvice() const {
+    return absl::StrCat("to list replicas, the user needs the privilege REPLICATION ",
+                        is_mariadb_ ? "MASTER ADMIN" : "SLAVE");
+  }
+
+  absl::StatusOr<std::optional<Rows>> ListSources() {
+    absl::StatusOr<std::optional<Rows>> rows = QueryIfAllowed(SourcesStatement());
+    if (is_mariadb_ || is_legacy_ || error_code_ != kSyntaxError) return rows;
+    is_legacy_ = true;
+    return QueryIfAllowed(SourcesStatement());
+  }
+
+  // After ListSources.
+  absl::StatusOr<std::optional<Rows>> ListReplicas() {
+    return QueryIfAllowed(is_mariadb_ || is_legacy_ ? "SHOW SLAVE HOSTS" : "SHOW REPLICAS");
+  }
+
+  // Empty if the server has no such status variable.
+  absl::StatusOr<std::string> StatusNamed(absl::string_view name) {
+    KONSUL_ASSIGN_OR_RETURN(Rows rows, Query(absl::StrCat("SHOW GLOBAL STATUS LIKE '", name, "'")));
+    return rows.empty() ? "" : rows[0]["Value"];
+  }
+
+  absl::StatusOr<Standing> RoleWithoutPrivilege() {
+    if (IsOn("read_only")) return Standing{Role::kReplica};
+    const Role writable = IsGalera() ? Role::kMultiPrimary : Role::kPrimary;
+    if (!is_mariadb_) return Standing{writable, SourcesAdvice()};
+    KONSUL_ASSIGN_OR_RETURN(const std::string running, StatusNamed("Slaves_running"));
+    return running == "0" ? Standing{writable} : RoleByPreparation(SourcesAdvice());
+  }
+
+  // A replica is writable by default, also while it is stopped for a backup. So a writable server
+  // with sources is a primary only if each connected source is also its replica, or if none is
+  // connected and somebody has prepared it for writes.
+  absl::StatusOr<Standing> RoleOfWritableReplica() {
+    Rows connected = sources_;
+    std::erase_if(connected, [](Row& source) {
+      return source["Replica_IO_Running"] != "Yes" && source["Slave_IO_Running"] != "Yes";
+    });
+    if (connected.empty()) return RoleByPreparation("");
+    KONSUL_ASSIGN_OR_RETURN(std::optional<Rows> replicas, ListReplicas());
+    if (!replicas) return RoleByPreparation(ReplicasAdvice());
+    for (Row& replica : *replicas) {
+      const std::string& id = replica[replica.contains("Server_id") ? "Server_id" : "Server_Id"];
+      std::erase_if(connected, [&](Row& source) { return source["Source_Server_Id"] == id; });
     }
+    return Standing{connected.empty() ? Role::kPrimary : Role::kReplica};
   }
 
-  static uint64_t Length(Cursor& fields) {
-    const uint64_t first = fields.Little(1);
-    if (first <= 0xfb) return first == 0xfb ? 0 : first;
-    return fields.Little(first == 0xfc ? 2 : first == 0xfd ? 3 : 8);
+  // A promotion turns read_only off at run time. Servers that replicate from each other interleave
+  // their auto-increment values.
+  absl::StatusOr<Standing> RoleByPreparation(const std::string& warning) {
+    const Standing primary = {Role::kPrimary, warning};
+    if (variables_["auto_increment_increment"] != "1" && !IsGalera()) return primary;
+    KONSUL_ASSIGN_OR_RETURN(
+        const std::optional<Rows> rows,
+        QueryIfAllowed(is_mariadb_
+                           ? "SELECT 1 FROM information_schema.SYSTEM_VARIABLES WHERE "
+                             "VARIABLE_NAME = 'READ_ONLY' AND GLOBAL_VALUE_ORIGIN = 'SQL'"
+                           : "SELECT 1 FROM performance_schema.variables_info WHERE "
+                             "VARIABLE_NAME = 'read_only' AND VARIABLE_SOURCE = 'DYNAMIC'"));
+    return rows && !rows->empty() ? primary : Standing{Role::kReplica};
   }
 
-  absl::StatusOr<Rows> Query(absl::string_view text) {
-    sequence_ = 0;
-    KONSUL_RETURN_IF_ERROR(Send(absl::StrCat("\x03", text)));
-    KONSUL_ASSIGN_OR_RETURN(std::string packet, Receive());
-    Cursor head(packet);
-    const uint64_t count = Length(head);
-    if (count == 0 || count > kColumnsMax) return Foreign(packet);
-    std::vector<std::string> names(count);
-    for (std::string& name : names) {
-      KONSUL_ASSIGN_OR_RETURN(packet, Receive());
-      Cursor fields(packet);
-      for (int i = 0; i < 4; ++i) fields.Take(Length(fields));  // catalog, schema and tables
-      name = absl::StrReplaceAll(fields.Take(Length(fields)).substr(0, 64), {{"Master", "Source"}});
+  // Seconds_Behind_Source is zero while nothing arrives. A link that has missed a heartbeat lags by
+  // its silence.
+  absl::StatusOr<Duration> LongestSilence() {
+    std::optional<Rows> links = sources_;
+    if (!is_mariadb_ && !sources_.empty()) {
+      KONSUL_ASSIGN_OR_RETURN(
+          links,
+          QueryIfAllowed("SELECT CHANNEL_NAME AS Connection_name, COUNT_RECEIVED_HEARTBEATS "
+                         "AS Slave_received_heartbeats, HEARTBEAT_INTERVAL AS "
+                         "Slave_heartbeat_period, LAST_QUEUED_TRANSACTION_END_QUEUE_TIMESTAMP "
+                         "AS Read_Source_Log_Pos FROM "
+                         "performance_schema.replication_connection_status JOIN "
+                         "performance_schema.replication_connection_configuration USING "
+                         "(CHANNEL_NAME) WHERE CHANNEL_NAME NOT LIKE 'group_replication%'"));
     }
-    KONSUL_RETURN_IF_ERROR(Receive().status());  // the end of the columns
-    for (Rows rows;;) {
-      KONSUL_ASSIGN_OR_RETURN(packet, Receive());
-      if (packet[0] == '\xfe' && packet.size() < 9) return rows;
-      if (rows.size() == kRowsMax) return absl::ResourceExhaustedError("more than 1,024 rows");
-      Cursor fields(packet);
-      Row& row = rows.emplace_back();
-      for (const std::string& name : names) row[name] = std::string(fields.Take(Length(fields)));
-      if (!fields.ok()) return Foreign(packet);
+    const Instant now = env_.clock.Now();
+    Duration longest{};
+    Progress next;
+    for (Row& link : links.value_or(Rows())) {
+      const std::string position =
+          absl::StrCat(link["Connection_name"], " ", link["Source_Log_File"], " ",
+                       link["Read_Source_Log_Pos"], " ", link["Slave_received_heartbeats"]);
+      const Instant since = progress.try_emplace(position, now).first->second;
+      next.emplace(position, since);
+      const Duration period = ParseSeconds(link["Slave_heartbeat_period"]).value_or(0s);
+      if (period > 0s && now - since > period + kHeartbeatSlack)
+        longest = std::max(longest, now - since);
     }
+    progress = std::move(next);
+    return std::chrono::floor<std::chrono::seconds>(longest);
   }
 
   // A Galera node outside its cluster's quorum is writable, but refuses queries of tables.
-  absl::Status CheckGalera() {
-    if (!may_be_galera_) return absl::OkStatus();
-    KONSUL_ASSIGN_OR_RETURN(Rows rows, Query("SHOW GLOBAL STATUS LIKE 'wsrep_local_state'"));
-    may_be_galera_ = !rows.empty();
+  absl::Status RequireSyncedWithGalera() {
     constexpr char kDonor[] = "2", kSynced[] = "4";
-    if (rows.empty() || rows[0]["Value"] == kDonor || rows[0]["Value"] == kSynced) {
-      return absl::OkStatus();
-    }
+    KONSUL_ASSIGN_OR_RETURN(const std::string state, StatusNamed("wsrep_local_state"));
+    if (state == kDonor || state == kSynced) return absl::OkStatus();
     return Refused("the node is not synced with its Galera cluster");
   }
 
-  // MySQL 8.0.22 renamed these statements, and 8.4 removed the old names.
-  absl::StatusOr<Rows> Show(absl::string_view current, absl::string_view legacy) {
-    constexpr uint64_t kSyntaxError = 1064;
-    if (!is_mariadb_ && !is_legacy_) {
-      absl::StatusOr<Rows> rows = Query(current);
-      is_legacy_ = absl::IsFailedPrecondition(rows.status()) && error_code_ == kSyntaxError;
-      if (!is_legacy_) return rows;
+  absl::Status AddGaleraNodes(Description& server) {
+    KONSUL_ASSIGN_OR_RETURN(const std::string list, StatusNamed("wsrep_incoming_addresses"));
+    // An arbitrator has no address.
+    const std::vector<std::string> addresses = absl::StrSplit(list, ',', absl::SkipEmpty());
+    for (const std::string& address : addresses) {
+      const auto peer = env::Endpoint::Parse(absl::StripSuffix(address, ":0"), target_.server.port);
+      if (peer.ok() && address != "AUTO") server.peers.push_back(*peer);
     }
-    return Query(legacy);
+    server.running = std::max(server.running, addresses.size());
+    return absl::OkStatus();
   }
 
-  uint8_t sequence_ = 0;
-  uint64_t error_code_ = 0;
-  bool is_mariadb_ = false, is_legacy_ = false, may_be_galera_ = true;
+  absl::StatusOr<std::optional<Rows>> ListGroup() {
+    return QueryIfAllowed("SELECT * FROM performance_schema.replication_group_members");
+  }
+
+  // The group makes all members but its primaries read-only.
+  absl::StatusOr<Standing> RoleInGroup() {
+    const Role writable =
+        IsOn("group_replication_single_primary_mode") ? Role::kPrimary : Role::kMultiPrimary;
+    const Role role = IsOn("read_only") ? Role::kReplica : writable;
+    KONSUL_ASSIGN_OR_RETURN(std::optional<Rows> members, ListGroup());
+    if (!members) return Standing{role, kGroupAdvice};
+    std::string state = "OFFLINE";
+    size_t reachable = 0;
+    for (Row& member : *members) {
+      if (member["MEMBER_ID"] == variables_["server_uuid"]) state = member["MEMBER_STATE"];
+      if (member["MEMBER_STATE"] != "UNREACHABLE") ++reachable;
+    }
+    if (state != "ONLINE") return Refused("its state in its replication group is " + state);
+    if (2 * reachable <= members->size())
+      return Refused("it cannot reach a majority of its replication group");
+    return Standing{role};
+  }
+
+  // The age of the oldest transaction that is being applied.
+  absl::StatusOr<std::optional<Duration>> LagInGroup() {
+    KONSUL_ASSIGN_OR_RETURN(
+        std::optional<Rows> rows,
+        QueryIfAllowed(
+            "SELECT coalesce(max(timestampdiff(SECOND, "
+            "APPLYING_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP, now(6))), 0) AS seconds FROM "
+            "performance_schema.replication_applier_status_by_worker WHERE "
+            "APPLYING_TRANSACTION <> ''"));
+    if (!rows) return Refused(kGroupAdvice);
+    if (rows->empty()) return Refused("a group's lag needs MySQL 8");
+    return ParseSeconds(rows->front()["seconds"]);
+  }
+
+  absl::Status AddGroup(Description& server) {
+    KONSUL_ASSIGN_OR_RETURN(std::optional<Rows> members, ListGroup());
+    if (!members) return Refused(kGroupAdvice);
+    size_t online = 0;
+    for (Row& member : *members) {
+      AddPeer(member["MEMBER_HOST"], member["MEMBER_PORT"], server.peers);
+      if (member["MEMBER_STATE"] == "ONLINE") ++online;
+    }
+    server.running = std::max(server.running, online);
+    return absl::OkStatus();
+  }
+
+  static constexpr uint64_t kSyntaxError = 1064;
+
+  Row variables_;
+  Rows sources_;
+  std::set<std::string> denied_;  // statements
+  bool is_legacy_ = false;
 };
 
 }  // namespace

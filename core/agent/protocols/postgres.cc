@@ -38,52 +38,105 @@ class Postgres final : public Protocol {
     return absl::OkStatus();
   }
 
-  absl::StatusOr<Role> QueryRole() override {
-    KONSUL_ASSIGN_OR_RETURN(const Rows rows, Query("SELECT pg_is_in_recovery()", 1));
+  // A read-only default of the check's own user does not affect applications.
+  absl::StatusOr<Standing> QueryRole() override {
+    KONSUL_ASSIGN_OR_RETURN(
+        const Rows rows,
+        Query("SELECT pg_is_in_recovery(), EXISTS (SELECT 1 FROM pg_settings WHERE name = "
+              "'default_transaction_read_only' AND setting = 'on' AND source NOT IN ('user', "
+              "'database user', 'client', 'session')), EXISTS (SELECT 1 FROM pg_proc WHERE proname "
+              "= 'aurora_replica_status')",
+              3));
     if (rows.size() != 1) return Foreign("no row");
-    return rows[0][0] == "f" ? Role::kPrimary : Role::kReplica;
+    is_aurora_ = rows[0][2] == "t";
+    if (rows[0][0] != "f") return Standing{Role::kReplica};
+    if (rows[0][1] == "f") return Standing{Role::kPrimary};
+    return Standing{Role::kFailedPrimary, "default_transaction_read_only is on"};
   }
 
-  // The time of the last transaction alone would grow while the primary is idle.
   absl::StatusOr<std::optional<Duration>> QueryLag() override {
+    if (is_aurora_) return AuroraLag();
+    // The time of the last transaction alone would grow while the primary is idle.
     KONSUL_ASSIGN_OR_RETURN(
         const Rows rows,
         Query("SELECT CASE WHEN greatest(pg_last_wal_receive_lsn(), latest_end_lsn) <= "
               "pg_last_wal_replay_lsn() THEN 0 ELSE "
               "extract(epoch FROM now() - coalesce(pg_last_xact_replay_timestamp(), "
-              "pg_postmaster_start_time())) END FROM pg_stat_wal_receiver",
-              1));
+              "pg_postmaster_start_time())) END, extract(epoch FROM now() - "
+              "last_msg_receipt_time), extract(epoch FROM "
+              "current_setting('wal_receiver_timeout')::interval) FROM pg_stat_wal_receiver WHERE "
+              "coalesce(status, '') NOT IN ('starting', 'connecting')",
+              3));
     const std::optional<Duration> lag = rows.empty() ? std::nullopt : ParseSeconds(rows[0][0]);
+    if (!lag) return std::nullopt;
     if (lag == Duration::zero()) caught_up_ = env_.clock.Now();
-    if (!lag || !caught_up_) return lag;
     // Otherwise the first write after an idle hour would show an hour of lag.
-    return std::min<Duration>(
-        *lag, std::chrono::ceil<std::chrono::milliseconds>(env_.clock.Now() - *caught_up_));
+    const Duration most =
+        caught_up_ ? std::chrono::ceil<std::chrono::milliseconds>(env_.clock.Now() - *caught_up_)
+                   : *lag;
+    const std::optional<Duration> silence = ParseSeconds(rows[0][1]);
+    lag_doubt = silence ? "" : "to notice a silent link, the user needs the role pg_monitor";
+    // After half of its timeout, a replica requests a response from an idle primary.
+    const Duration timeout = ParseSeconds(rows[0][2]).value_or(0s);
+    const bool is_silent = timeout > 0s && silence > timeout / 2 + kHeartbeatSlack;
+    if (timeout == 0s) lag_doubt = "to notice a silent link, set wal_receiver_timeout";
+    return std::max(std::min(*lag, most), is_silent ? *silence : 0s);
   }
 
-  // A primary does not know the ports of its replicas.
-  absl::StatusOr<std::vector<env::Endpoint>> ListPeers() override {
+  absl::StatusOr<Description> Describe(const Scope&) override {
+    KONSUL_RETURN_IF_ERROR(QueryRole().status());
+    if (is_aurora_) return Refused("Aurora does not list its members: use konsulctl sync aws-rds");
+    // The system identifier is copied to the replicas, so the start time tells them apart.
     KONSUL_ASSIGN_OR_RETURN(
-        const Rows rows,
-        Query("SELECT host(client_addr), 0, state FROM pg_stat_replication WHERE state IS NULL OR "
-              "state <> 'backup' AND pid NOT IN (SELECT active_pid FROM pg_replication_slots WHERE "
-              "slot_type = 'logical' AND active) UNION ALL SELECT sender_host, sender_port, status "
-              "FROM pg_stat_wal_receiver",
+        const Rows own, Query("SELECT extract(epoch FROM pg_postmaster_start_time()), "
+                              "system_identifier, current_setting('port') FROM pg_control_system()",
+                              3));
+    if (own.size() != 1) return Foreign("no row");
+    Description server = {.id = own[0][0], .cluster = own[0][1]};
+    // A backup stream replays nothing, and a logical subscriber is another database.
+    KONSUL_ASSIGN_OR_RETURN(
+        const Rows replicas,
+        Query("SELECT state, host(client_addr), client_hostname FROM pg_stat_replication WHERE "
+              "state IS NULL OR replay_lsn IS NOT NULL AND pid NOT IN (SELECT active_pid FROM "
+              "pg_replication_slots WHERE slot_type = 'logical' AND active)",
               3));
-    std::vector<env::Endpoint> peers;
-    for (const auto& row : rows) {
-      if (row[2].empty()) return Refused("the user needs the role pg_monitor to list replicas");
-      AddPeer(row[0], row[1] == "0" ? absl::StrCat(target_.server.port) : row[1], peers);
+    for (const auto& row : replicas) {
+      if (row[0].empty()) return Refused(kListAdvice);
+      // A primary does not know the ports of its replicas. The two differ behind a pooler.
+      for (const std::string& port : {own[0][2], absl::StrCat(target_.server.port)}) {
+        AddPeer(row[1], port, server.peers);
+        AddPeer(row[2], port, server.peers);
+      }
     }
-    return peers;
+    server.running += replicas.size();
+    KONSUL_ASSIGN_OR_RETURN(
+        const Rows sources,
+        Query("SELECT status, sender_host, sender_port FROM pg_stat_wal_receiver", 3));
+    for (const auto& row : sources) {
+      if (row[0].empty()) return Refused(kListAdvice);
+      if (!row[1].starts_with('/')) AddPeer(row[1], row[2], server.peers);
+      ++server.running;
+    }
+    return server;
   }
 
  private:
+  static constexpr char kListAdvice[] = "the user needs the role pg_monitor to list the members";
+
   using Rows = std::vector<std::vector<std::string>>;  // NULL is empty
   struct Message {
     char type;
     std::string body;
   };
+
+  // Its readers share the writer's storage, and may not read pg_stat_wal_receiver.
+  absl::StatusOr<std::optional<Duration>> AuroraLag() {
+    KONSUL_ASSIGN_OR_RETURN(
+        const Rows rows, Query("SELECT replica_lag_in_msec / 1000.0 FROM aurora_replica_status() "
+                               "WHERE server_id = aurora_db_instance_identifier()",
+                               1));
+    return rows.empty() ? std::nullopt : ParseSeconds(rows[0][0]);
+  }
 
   absl::Status Send(absl::string_view type, absl::string_view body) {
     return Write(absl::StrCat(type, Big(body.size() + 4, 4), body));
@@ -173,6 +226,7 @@ class Postgres final : public Protocol {
   }
 
   std::optional<Instant> caught_up_;  // when the replica last had no lag
+  bool is_aurora_ = false;
 };
 
 }  // namespace

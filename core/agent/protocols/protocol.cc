@@ -10,6 +10,7 @@
 #include <map>
 #include <memory>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
@@ -195,10 +196,17 @@ absl::Status Protocol::Scram(const char* algorithm, absl::string_view user, Exch
   const std::string signed_text = absl::StrCat(first, ",", challenge, ",", last);
   const std::string key = Hmac(digest, salted, "Client Key");
   const std::string proof = Xor(key, Hmac(digest, Digest(algorithm, key), signed_text));
-  KONSUL_ASSIGN_OR_RETURN(const std::string outcome,
-                          exchange(absl::StrCat(last, ",p=", absl::Base64Escape(proof))));
+  const absl::StatusOr<std::string> outcome =
+      exchange(absl::StrCat(last, ",p=", absl::Base64Escape(proof)));
+  if (absl::IsFailedPrecondition(outcome.status()) &&
+      !std::ranges::all_of(target_.password, absl::ascii_isascii)) {
+    return Refused(absl::StrCat(outcome.status().message(),
+                                ". Konsul does not apply SASLprep: write the password in Unicode's "
+                                "form NFKC, with plain spaces and without invisible characters"));
+  }
+  KONSUL_RETURN_IF_ERROR(outcome.status());
   const std::string expected = Hmac(digest, Hmac(digest, salted, "Server Key"), signed_text);
-  if (absl::StartsWith(outcome, "v=" + absl::Base64Escape(expected))) return absl::OkStatus();
+  if (absl::StartsWith(*outcome, "v=" + absl::Base64Escape(expected))) return absl::OkStatus();
   return Refused("the server does not know the password");
 }
 

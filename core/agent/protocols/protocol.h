@@ -50,6 +50,14 @@ class Cursor {
   bool ok_ = true;
 };
 
+// How much later than due a replica may hear from an idle primary.
+inline constexpr Duration kHeartbeatSlack = 2s;
+
+struct Standing {
+  Role role = Role::kNone;
+  std::string warning = {};  // Report::warning
+};
+
 class Protocol {
  public:
   Protocol(const env::Env& env, Target target, std::unique_ptr<env::Stream> stream)
@@ -61,11 +69,15 @@ class Protocol {
   void Close() { stream_->WriteLast(goodbye_); }
 
   virtual absl::Status LogIn() = 0;
-  virtual absl::StatusOr<Role> QueryRole() = 0;
+  virtual absl::StatusOr<Standing> QueryRole() = 0;
   // Directly after QueryRole has found a replica. Nothing: replication has stopped. After
   // FailedPrecondition the connection is still usable.
   virtual absl::StatusOr<std::optional<Duration>> QueryLag() { return std::nullopt; }
-  virtual absl::StatusOr<std::vector<env::Endpoint>> ListPeers() = 0;
+  virtual absl::StatusOr<Description> Describe(const Scope& scope) = 0;
+  virtual bool IsReusable() const { return true; }
+
+  Progress progress;
+  std::string lag_doubt;  // QueryLag sets it
 
  protected:
   // Sends the next SASL message and returns the server's.
