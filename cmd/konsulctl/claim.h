@@ -44,6 +44,9 @@ class Claim {
   virtual absl::Status Release(Api& api) = 0;
 };
 
+// Marks a key as an exclusive lock, for all clients.
+inline constexpr uint64_t kLockFlags = 0x2ddccbc058a50c18;
+
 // At PREFIX/.lock.
 std::unique_ptr<Claim> ExclusiveClaim(const std::string& prefix, const std::string& session);
 // One of `limit` places; who holds them is in PREFIX/.lock, and each contender has PREFIX/SESSION.

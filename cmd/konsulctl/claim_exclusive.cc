@@ -6,9 +6,6 @@
 namespace konsul::ctl {
 namespace {
 
-// Marks a key as a lock of this kind, for all clients.
-constexpr uint64_t kLockFlags = 0x2ddccbc058a50c18;
-
 class Exclusive final : public Claim {
  public:
   Exclusive(const std::string& prefix, const std::string& session)

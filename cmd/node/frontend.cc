@@ -300,7 +300,8 @@ void Frontend::Start(ClientPorts ports, std::function<void(const Options&)> on_r
     });
   }
   if (options_.external.enabled) {
-    external_.emplace(node_.env, api_, node_.agent->probe(), options_.name, options_.external);
+    external_.emplace(node_.env, api_, node_.agent->probe(), node_.pool, options_.name,
+                      options_.external);
     fibers_.Spawn("external-checks", [this] { external_->Run(); });
   }
   if (options_.reload == nullptr) return;

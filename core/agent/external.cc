@@ -33,6 +33,8 @@ using record::JsonView;
 constexpr Duration kDefaultInterval = 30s;  // as in consul-esm
 constexpr Duration kFirstRunMax = 5s;
 constexpr Duration kOutputInterval = 5min;  // between writes that change only the output
+// Shorter failures, as during an election, move no checks.
+constexpr Duration kFailureTolerated = 10s, kFitnessInterval = 2s;
 constexpr size_t kRowBytesMax = 256 << 10;
 
 absl::StatusOr<http::Request> ParsedGet(absl::string_view target) {
@@ -73,10 +75,11 @@ json::value Operation(const char* kind, const char* verb, const json::value& obj
 }  // namespace
 
 ExternalChecks::ExternalChecks(const env::Env& env, const http::Handler& api, const Probe& probe,
-                               std::string node, ExternalOptions options)
+                               gossip::Pool* pool, std::string node, ExternalOptions options)
     : env_(env),
       random_(env.random.Fork("external-checks")),
       api_(api),
+      pool_(pool),
       node_(absl::AsciiStrToLower(node)),
       options_(std::move(options)),
       network_(env.network, probe.means().names, options_.targets, "external_checks"),
@@ -87,6 +90,7 @@ void ExternalChecks::Run() {
   fiber::Group fibers(env_.scheduler);
   fibers.Spawn("external-runners", [this] { FollowRunners(); });
   fibers.Spawn("external-list", [this] { FollowChecks(); });
+  fibers.Spawn("external-fitness", [this] { WatchFitness(); });
   const auto next = [this] {
     return due_.empty() || running_ == kRunningMax ? Instant::Never() : due_.begin()->first;
   };
@@ -150,7 +154,7 @@ absl::Status ExternalChecks::ReadEachNamespace(absl::string_view target,
   return status;
 }
 
-void ExternalChecks::Follow(absl::string_view target,
+void ExternalChecks::Follow(absl::string_view target, Listing& listing,
                             absl::FunctionRef<absl::Status(json::value)> visit,
                             absl::FunctionRef<absl::Status(bool)> done) {
   client::Follower follower(
@@ -160,7 +164,8 @@ void ExternalChecks::Follow(absl::string_view target,
     follower.Prepare(request.query);
     request.target = http::BuildTarget(request.path, request.query);
     KONSUL_ASSIGN_OR_RETURN(http::Response response, Call(std::move(request)));
-    if (response.headers.Has("X-Consul-Results-Filtered-By-ACLs")) {
+    listing.is_filtered = response.headers.Has("X-Consul-Results-Filtered-By-ACLs");
+    if (listing.is_filtered) {
       Warn(absl::PermissionDeniedError(
           "acl.tokens.external_checks cannot read all nodes and services"));
     }
@@ -172,6 +177,10 @@ void ExternalChecks::Follow(absl::string_view target,
     absl::Status status = poll();
     const bool is_too_large = absl::IsOutOfRange(status) && absl::StrContains(target, "ns=*");
     if (is_too_large) status = ReadEachNamespace(target, visit);
+    // One namespace's list can be too large for every agent.
+    const bool has_failed = !status.ok() && !is_too_large;
+    listing.failing_since =
+        has_failed ? std::min(listing.failing_since, env_.clock.Now()) : Instant::Never();
     status.Update(done(status.ok()));
     if (!status.ok() || is_too_large) follower.Fail();
     if (!status.ok()) Warn(status);
@@ -181,25 +190,75 @@ void ExternalChecks::Follow(absl::string_view target,
 void ExternalChecks::FollowRunners() {
   std::set<std::string> listed;
   const auto visit = [&](const json::value& row) {
-    listed.insert(absl::AsciiStrToLower(JsonView(row)["Node"].Text()));
+    listed.insert(JsonView(row)["Node"].Text());
     return absl::OkStatus();
   };
-  const auto done = [&](bool complete) -> absl::Status {
-    const std::set<std::string> runners = std::exchange(listed, {});
-    if (!complete || runners == runners_) return absl::OkStatus();
-    runners_ = runners;
-    // The other follower may change the entries while this one yields.
-    for (auto it = entries_.begin(); it != entries_.end();) {
-      const Key key = it->first;
-      Assign(key, it->second);
-      KONSUL_RETURN_IF_ERROR(env_.scheduler.YieldInBackground());
-      it = entries_.upper_bound(key);
-    }
-    return absl::OkStatus();
+  const auto done = [&](bool complete) {
+    if (complete) healthy_ = listed;
+    listed.clear();
+    return ChooseRunners();
   };
   Follow(absl::StrCat("/v1/health/state/passing?filter=CheckID+%3D%3D+serfHealth&node-meta=",
                       kExternalRunnerMeta, ":true"),
-         visit, done);
+         runner_list_, visit, done);
+}
+
+absl::Status ExternalChecks::ChooseRunners() {
+  // After an outage of the servers, all agents have stopped, and they recover one after another.
+  const bool has_just_recovered = listing_since_ > env_.clock.Now() - kFailureTolerated;
+  std::map<Fitness, std::set<std::string>> agents;
+  for (const std::string& agent : healthy_) {
+    const Fitness fitness = FitnessOf(pool_, agent);
+    const bool is_excused = has_just_recovered && fitness == Fitness::kStopped;
+    agents[is_excused ? Fitness::kFit : fitness].insert(absl::AsciiStrToLower(agent));
+  }
+  std::set<std::string> runners = agents.empty() ? std::set<std::string>() : agents.begin()->second;
+  if (runners == runners_) return absl::OkStatus();
+  runners_ = std::move(runners);
+  // Other fibers may change the entries while this one yields.
+  for (auto it = entries_.begin(); it != entries_.end();) {
+    const Key key = it->first;
+    Assign(key, it->second);
+    KONSUL_RETURN_IF_ERROR(env_.scheduler.YieldInBackground());
+    it = entries_.upper_bound(key);
+  }
+  return absl::OkStatus();
+}
+
+Fitness ExternalChecks::OwnFitness() const {
+  const Instant limit = env_.clock.Now() - kFailureTolerated;
+  if (std::min(runner_list_.failing_since, check_list_.failing_since) <= limit)
+    return Fitness::kStopped;
+  const bool is_partial =
+      runner_list_.is_filtered || check_list_.is_filtered || refused_since_ <= limit;
+  return is_partial ? Fitness::kPartial : Fitness::kFit;
+}
+
+// The write has an outdated index, so it changes nothing.
+bool ExternalChecks::IsRefusalOver(const Key& key) {
+  const auto entry = entries_.find(key);
+  if (entry == entries_.end()) return true;
+  json::value row = entry->second.row;
+  row.get_object()["ModifyIndex"] = 1;
+  return absl::IsAborted(
+      Transact(key, {Operation("Check", "cas", row, std::get<1>(key))}).status());
+}
+
+void ExternalChecks::WatchFitness() {
+  for (Fitness before = Fitness::kFit; env_.Sleep(kFitnessInterval).ok();) {
+    if (refused_ && IsRefusalOver(Key(*refused_))) {
+      refused_.reset();
+      refused_since_ = Instant::Never();
+    }
+    const Fitness fitness = OwnFitness();
+    listing_since_ = fitness == Fitness::kStopped ? Instant::Never()
+                                                  : std::min(listing_since_, env_.clock.Now());
+    if (before == Fitness::kFit && fitness != Fitness::kFit)
+      env_.logger.Warn("agent", "leaving external checks to agents that can store their results");
+    before = fitness;
+    Announce(pool_, fitness);
+    ChooseRunners().IgnoreError();  // only cancelled
+  }
 }
 
 void ExternalChecks::FollowChecks() {
@@ -237,8 +296,8 @@ void ExternalChecks::FollowChecks() {
     ++listing;
     return absl::OkStatus();
   };
-  Follow(absl::StrCat("/v1/health/state/any?ns=*&node-meta=", kExternalNodeMeta, ":true"), visit,
-         done);
+  Follow(absl::StrCat("/v1/health/state/any?ns=*&node-meta=", kExternalNodeMeta, ":true"),
+         check_list_, visit, done);
 }
 
 void ExternalChecks::Assign(const Key& key, Entry& entry) {
@@ -285,7 +344,11 @@ void ExternalChecks::RunJob(const Key& key) {
   if (!finding.ok() || !is_current()) return;
   absl::StatusOr<json::value> stored = Store(key, *job, std::move(row), *std::move(finding));
   if (!is_current()) return;
-  if (!stored.ok() && !absl::IsAborted(stored.status())) Warn(stored.status());
+  if (!stored.ok() && !absl::IsAborted(stored.status())) {
+    Warn(stored.status());
+    refused_ = key;
+    refused_since_ = std::min(refused_since_, env_.clock.Now());
+  }
   // A listing that came meanwhile may be newer, and would not be repeated.
   if (stored.ok() && !stored->is_null() && index() == index_before)
     entries_.at(key).row = *std::move(stored);
@@ -333,7 +396,7 @@ absl::StatusOr<json::value> ExternalChecks::Store(const Key& key, Job& job, json
   // The time makes each write a change, so that a delayed earlier one finds another index.
   const size_t room = std::min<size_t>(check.output_max > 0 ? check.output_max : SIZE_MAX, 3500);
   row.get_object()["Output"] =
-      absl::StrCat(finding.output.substr(0, room), " (checked by ", node_, " at ",
+      absl::StrCat(finding.output.substr(0, room), kCheckedBy, node_, " at ",
                    record::FormatRfc3339(env_.clock.WallNow()), ")");
   row.get_object()["Status"] = status;
   row.get_object()["Type"] = std::string(check.Type());

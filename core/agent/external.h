@@ -1,7 +1,8 @@
 // Runs the checks of nodes that have no agent (docs/guides/external-checks.md).
 //
 // Agents divide these nodes by rendezvous hashing. Their views may differ for a while, so a result
-// is stored only if the check is unchanged since the probe began.
+// is stored only if the check is unchanged since the probe began. Only the fittest agents take
+// part.
 #ifndef KONSUL_CORE_AGENT_EXTERNAL_H_
 #define KONSUL_CORE_AGENT_EXTERNAL_H_
 
@@ -10,6 +11,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <tuple>
@@ -20,6 +22,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
+#include "core/agent/external_meta.h"
 #include "core/agent/probe.h"
 #include "core/agent/targets.h"
 #include "core/agent/verdict.h"
@@ -28,10 +31,6 @@
 #include "core/http/message.h"
 
 namespace konsul::agent {
-
-// Node metadata with the value "true": of the nodes to check, and of the agents that do it.
-inline constexpr char kExternalNodeMeta[] = "external-node";
-inline constexpr char kExternalRunnerMeta[] = "konsul-external-checks";
 
 struct ExternalOptions {
   bool enabled = false;
@@ -46,9 +45,9 @@ class ExternalChecks {
   static constexpr size_t kChecksMax = 100'000;  // in the datacenter
   static constexpr size_t kRunningMax = 512;
 
-  // `api` is the agent's own. It and `probe` outlive this object.
+  // `api` is the agent's own. It, `probe` and `pool`, which may be null, outlive this object.
   ExternalChecks(const env::Env& env, const http::Handler& api, const Probe& probe,
-                 std::string node, ExternalOptions options);
+                 gossip::Pool* pool, std::string node, ExternalOptions options);
 
   // Until the calling fiber is cancelled.
   void Run();
@@ -75,8 +74,15 @@ class ExternalChecks {
     std::shared_ptr<Job> job;
   };
 
+  // The outcome of the last query for a list.
+  struct Listing {
+    Instant failing_since = Instant::Never();
+    bool is_filtered = false;
+  };
+
   // Calls `visit` for each row of each new result of a query, and `done` after its last row.
-  void Follow(absl::string_view target, absl::FunctionRef<absl::Status(boost::json::value)> visit,
+  void Follow(absl::string_view target, Listing& listing,
+              absl::FunctionRef<absl::Status(boost::json::value)> visit,
               absl::FunctionRef<absl::Status(bool complete)> done);
   // Reads the lists that `target` has for `ns=*` one by one, as together they can be too large.
   absl::Status ReadEachNamespace(absl::string_view target,
@@ -85,6 +91,12 @@ class ExternalChecks {
                         absl::FunctionRef<absl::Status(boost::json::value)> visit);
   void FollowRunners();
   void FollowChecks();
+  void WatchFitness();
+  Fitness OwnFitness() const;
+  // Whether the write that was refused would be accepted now.
+  bool IsRefusalOver(const Key& key);
+  // Divides the checks between the fittest of `healthy_`.
+  absl::Status ChooseRunners();
   // Starts or stops the job, after a change of the row or of the runners.
   void Assign(const Key& key, Entry& entry);
   void Withdraw(const Key& key, Entry& entry);
@@ -101,11 +113,17 @@ class ExternalChecks {
   env::Env env_;
   env::Random random_;
   const http::Handler& api_;
+  gossip::Pool* const pool_;
   const std::string node_;
   const ExternalOptions options_;
   RestrictedNetwork network_;
   const Probe probe_;
-  std::set<std::string> runners_;
+  std::set<std::string> healthy_;  // the agents with this setting
+  std::set<std::string> runners_;  // those of them that have a share, in lower case
+  Listing runner_list_, check_list_;
+  Instant listing_since_ = Instant::Never();  // without a failure
+  std::optional<Key> refused_;                // a check whose result could not be stored
+  Instant refused_since_ = Instant::Never();
   std::map<Key, Entry> entries_;
   Holdings by_namespace_;  // of `entries_`
   std::set<std::pair<Instant, Key>> due_;

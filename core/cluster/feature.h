@@ -19,6 +19,7 @@ api::Endpoints CoordinateEndpoints();
 api::Endpoints UiEndpoints();
 void RunAutopilot(const api::TaskContext& context);
 void AddRuntimes(api::Runtimes& runtimes);
+std::unique_ptr<api::Job> MakeStaleMarker(api::Node& root);
 
 struct Feature : api::Feature {
   using Commands = std::tuple<server::ConfigureAutopilot, state::RaiseLevel>;
@@ -27,6 +28,8 @@ struct Feature : api::Feature {
       &OperatorEndpoints,   &PoolEndpoints,      &KeyringEndpoints,
       &CoordinateEndpoints, &ChaosEndpoints,     &UiEndpoints};
   static constexpr std::array kTasks = {api::Task{"autopilot", &RunAutopilot}};
+  static constexpr std::array kLeaderTasks = {
+      api::LeaderTask{.name = "stale-results", .make = &MakeStaleMarker, .interval = 10s}};
   static constexpr api::RuntimeDeclaration kRuntime = {api::kOnServers | api::kOnClientAgents,
                                                        &AddRuntimes};
 };

@@ -59,9 +59,10 @@ void AllowSecure(const chaos::Experiment& experiment, size_t servers,
 }
 
 void AllowLeaderTasks(checkers::ResourceLimits& limits) {
-  for (const char* one : {"supervisor", "alerts", "anomalies", "anomaly-reports",
-                          "certificate-report", "edge", "edge-sweep", "milestones",
-                          "namespace-expiry", "peer-addresses", "receipts", "remediation"}) {
+  for (const char* one :
+       {"supervisor", "alerts", "anomalies", "anomaly-reports", "certificate-report", "edge",
+        "edge-sweep", "milestones", "namespace-expiry", "peer-addresses", "receipts", "remediation",
+        "stale-results"}) {
     limits.fibers[one] = 1;
   }
 }
@@ -107,7 +108,8 @@ checkers::ResourceLimits LimitsOf(const chaos::Experiment& experiment, const Tun
   }
   if (experiment.Get("externalChecks") > 0) {
     constexpr size_t kDatabases = 4;  // external_workload.cc
-    for (const char* one : {"external-checks", "external-list", "external-runners"})
+    for (const char* one :
+         {"external-checks", "external-fitness", "external-list", "external-runners"})
       limits.fibers[one] = 1;
     limits.fibers["external-check"] = kDatabases;
     limits.connections += kDatabases;

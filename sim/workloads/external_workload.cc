@@ -58,7 +58,7 @@ class ExternalWorkload final : public Workload {
       for (Database& each : databases_) each.state = (each.state + 1) % kRoles.size();
       for (size_t i = 0; i < databases_.size(); ++i) {
         while (Read(env, i).value_or("?") != kRoles[databases_[i].state] ||
-               absl::StrContains(last_read_, "konsul-stale-since")) {
+               absl::StrContains(last_read_, agent::kStaleSinceMeta)) {
           KONSUL_RETURN_IF_ERROR(env.Sleep(500ms));
           if (env.clock.Now() < end) continue;
           context_.findings.Report(

@@ -12,6 +12,7 @@
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/holder.h"
 #include "cmd/konsulctl/until_signal.h"
+#include "core/agent/external_meta.h"
 #include "core/base/escape.h"
 #include "core/base/hash.h"
 #include "core/base/status.h"
@@ -22,16 +23,27 @@ namespace konsul::ctl::sync {
 namespace {
 
 constexpr Duration kSessionTtl = 15s, kRoundTimeout = 10min;
+constexpr uint64_t kFailuresTolerated = 3;  // of listings, before the results count as stale
 
 struct Loop {
   absl::Status Once() {
     round.deadline = round.api.env().After(kRoundTimeout);
     round.incomplete = absl::OkStatus();
+    round.is_listed = false;
     absl::Status status = run(round);
     status.Update(round.incomplete);
     ++(status.ok() ? successes : failures);
     if (status.ok()) last_success = round.api.env().clock.WallNow();
     return status;
+  }
+
+  // The leader then marks this sync's nodes as stale.
+  absl::Status ReportInLock(bool is_failing) {
+    return round.api
+        .Call("PUT", "/v1/kv/" + round.lock_key,
+              {{"acquire", round.session}, {"flags", absl::StrCat(kLockFlags)}},
+              is_failing ? agent::kSyncFailing : "")
+        .status();
   }
 
   // Returns when the lock may be lost.
@@ -57,11 +69,15 @@ struct Loop {
       KONSUL_RETURN_IF_ERROR(Obtain(round.api, *claim));
       Log(env, round.host, "INFO", "holding the lock " + round.lock_key);
       active = true;
+      bool was_failing = false;
       // Writes are fenced by the lock, so its loss shows as a failed round.
       while (true) {
         const absl::Status done = Once();
         if (absl::IsAborted(done) || absl::IsCancelled(done)) return done;
         if (!done.ok()) Log(env, round.host, "ERROR", done.message());
+        failures_in_a_row = round.is_listed || done.ok() ? 0 : failures_in_a_row + 1;
+        const bool is_failing = failures_in_a_row >= kFailuresTolerated;
+        if (is_failing != was_failing && ReportInLock(is_failing).ok()) was_failing = is_failing;
         KONSUL_RETURN_IF_ERROR(env.Sleep(interval));
       }
     });
@@ -108,7 +124,7 @@ struct Loop {
   const absl::FunctionRef<absl::Status(Round&)> run;
   const Duration interval;
   bool active = false;
-  uint64_t successes = 0, failures = 0;
+  uint64_t successes = 0, failures = 0, failures_in_a_row = 0;
   WallTime last_success = {};
 };
 

@@ -31,6 +31,7 @@ struct Round {
   Instant deadline = Instant::Past();
   uint64_t instances = 0;  // in the source
   uint64_t changes = 0;    // in all rounds
+  bool is_listed = false;  // the source has responded in this round
   // Set by a source that lists only a part: the round writes that part, and then fails.
   absl::Status incomplete = {};
 };

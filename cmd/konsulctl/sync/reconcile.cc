@@ -1,5 +1,7 @@
 #include "cmd/konsulctl/sync/reconcile.h"
 
+#include <algorithm>
+#include <array>
 #include <boost/json.hpp>
 #include <map>
 #include <set>
@@ -12,7 +14,7 @@
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/json.h"
 #include "core/agent/definition.h"
-#include "core/agent/external.h"
+#include "core/agent/external_meta.h"
 #include "core/base/hash.h"
 #include "core/base/status.h"
 #include "core/catalog/roles.h"
@@ -92,6 +94,23 @@ absl::Status CommitWithNode(Round& round, json::array operations) {
   return Commit(round, round.name_space, std::move(operations));
 }
 
+json::object NodeMetaOf(const Round& round) {
+  json::object meta = {{agent::kExternalNodeMeta, "true"}, {kOwnerMeta, round.owner}};
+  if (!round.lock_key.empty())
+    meta[agent::kSyncLockMeta] = absl::StrCat(round.name_space, "/", round.lock_key);
+  if (round.parsed.GetBool("critical-when-stale")) meta[agent::kCriticalWhenStaleMeta] = "true";
+  return meta;
+}
+
+// A dry run cannot have -follow, and so cannot tell what a follower would register.
+bool HasMeta(const Round& round, JsonView node, const json::object& meta) {
+  return round.dry_run ||
+         std::ranges::all_of(std::array{agent::kSyncLockMeta, agent::kCriticalWhenStaleMeta},
+                             [&](const char* key) {
+                               return node["Meta"][key].Text() == JsonView(meta, key).Text();
+                             });
+}
+
 absl::Status Put(Round& round, absl::string_view kind, const std::string& name,
                  const Instance& instance, const Stored& stored) {
   KONSUL_ASSIGN_OR_RETURN(const json::object check, CheckFor(round.parsed, instance));
@@ -106,7 +125,8 @@ absl::Status Put(Round& round, absl::string_view kind, const std::string& name,
   const std::string digest =
       absl::StrCat(absl::Hex(HashContent(serialize(service) + serialize(check))));
   const char* const status = instance.healthy ? "passing" : "critical";
-  if (stored.source_check["Notes"].Text() == digest &&
+  const json::object node_meta = NodeMetaOf(round);
+  if (HasMeta(round, stored.node, node_meta) && stored.source_check["Notes"].Text() == digest &&
       stored.source_check["Status"].Text() == status && check.empty() == !stored.probe_check) {
     return absl::OkStatus();
   }
@@ -118,19 +138,17 @@ absl::Status Put(Round& round, absl::string_view kind, const std::string& name,
     for (const std::string& tag : catalog::TagsOfRole(role))
       service["Tags"].as_array().emplace_back(tag);
   }
-  json::array operations = {
-      Operation(
-          "Node", "cas", name,
-          {{"Address", instance.address.host},
-           {"Meta", json::object{{agent::kExternalNodeMeta, "true"}, {kOwnerMeta, round.owner}}},
-           {"ModifyIndex", stored.node["ModifyIndex"].Unsigned()}}),
-      Operation("Service", "set", name, std::move(service)),
-      Operation("Check", "set", name,
-                {{"CheckID", kSourceCheck},
-                 {"Name", absl::StrCat("State in ", kind)},
-                 {"ServiceID", name},
-                 {"Notes", digest},
-                 {"Status", status}})};
+  json::array operations = {Operation("Node", "cas", name,
+                                      {{"Address", instance.address.host},
+                                       {"Meta", node_meta},
+                                       {"ModifyIndex", stored.node["ModifyIndex"].Unsigned()}}),
+                            Operation("Service", "set", name, std::move(service)),
+                            Operation("Check", "set", name,
+                                      {{"CheckID", kSourceCheck},
+                                       {"Name", absl::StrCat("State in ", kind)},
+                                       {"ServiceID", name},
+                                       {"Notes", digest},
+                                       {"Status", status}})};
   if (!keeps_check) {
     operations.push_back(Operation("Check", check.empty() ? "delete" : "set", name,
                                    {{"CheckID", kProbeCheck},
@@ -188,6 +206,7 @@ absl::Status Reconcile(Round& round, absl::string_view kind,
   KONSUL_ASSIGN_OR_RETURN(const Instances instances,
                           round.parsed.GetBool("purge") ? Instances() : list(round));
   round.instances = instances.size();
+  round.is_listed = true;
   std::map<std::string, Stored> stored;
   std::set<std::string> shared, wanted;
   for (const json::value& each : nodes) stored[JsonView(each)["Node"].Text()].node = JsonView(each);
@@ -198,7 +217,8 @@ absl::Status Reconcile(Round& round, absl::string_view kind,
     const std::string id = check["CheckID"].Text();
     if (id == kSourceCheck) node->second.source_check = check;
     if (id == kProbeCheck) node->second.probe_check = check;
-    if (check["ServiceID"].Text() != node->first) shared.insert(node->first);
+    if (check["ServiceID"].Text() != node->first && id != agent::kStaleCheck)
+      shared.insert(node->first);
   }
   // One refused instance holds up no other.
   absl::Status first;
@@ -235,8 +255,11 @@ absl::StatusOr<json::array> ReadOwned(const Round& round, const std::string& pat
 
 std::vector<flags::Flag> WithImportFlags(std::vector<flags::Flag> own) {
   using flags::Kind;
-  own.insert(own.end(), {{"service-prefix", Kind::kString, "TEXT", "Prefix of the service names."},
-                         {"tag", Kind::kList, "TAG", "Tag for all instances. May be repeated."}});
+  own.insert(own.end(),
+             {{"service-prefix", Kind::kString, "TEXT", "Prefix of the service names."},
+              {"tag", Kind::kList, "TAG", "Tag for all instances. May be repeated."},
+              {"critical-when-stale", Kind::kBool, "",
+               "Make the instances critical while -follow or their checks have stopped."}});
   return WithLoopFlags(std::move(own));
 }
 

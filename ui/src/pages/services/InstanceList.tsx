@@ -8,8 +8,10 @@ import {
   FilterBar,
   Form,
   Pager,
+  RelativeTime,
   StatusBadge,
   Table,
+  Tag,
   Tags,
   TextField,
   type Column,
@@ -23,6 +25,7 @@ import {
   INSTANCES,
   roleOf,
   sourceOf,
+  staleSince,
   toneOf,
   type Instance,
 } from './model';
@@ -73,6 +76,11 @@ const columns = (onNode: boolean): Column<Instance>[] => [
     cell: (i) => (
       <>
         <StatusBadge status={toneOf(i)} />
+        {staleSince(i) && (
+          <div class="small">
+            <Tag>Stale</Tag> last current <RelativeTime time={staleSince(i)} />
+          </div>
+        )}
         {roleOf(i) && <div class="muted small">{roleOf(i)}</div>}
       </>
     ),

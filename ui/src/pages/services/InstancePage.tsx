@@ -1,5 +1,14 @@
 import { SearchX } from 'lucide-preact';
-import { Async, Card, Empty, KeyValues, PageHeader, StatusBadge, Tags } from '../../components';
+import {
+  Async,
+  Card,
+  Empty,
+  KeyValues,
+  PageHeader,
+  RelativeTime,
+  StatusBadge,
+  Tags,
+} from '../../components';
 import { apiPath, href, need, usePaged } from '../../lib';
 import { ChecksCard } from './Checks';
 import { DeregisterInstance } from './Deregister';
@@ -12,6 +21,7 @@ import {
   INSTANCES,
   roleOf,
   sourceOf,
+  staleSince,
   toneOf,
   type Instance,
 } from './model';
@@ -39,6 +49,7 @@ function Details({ instance }: { instance: Instance }) {
           !!ports && ['Ports', ports.join(', ')],
           !!roleOf(instance) && ['Role', roleOf(instance)],
           !!sourceOf(instance) && ['Source', sourceOf(instance)],
+          !!staleSince(instance) && ['Stale since', <RelativeTime time={staleSince(instance)} />],
           ['Tags', tags?.length ? <Tags tags={tags} href={tagHref} /> : ''],
           Weights && ['Weights', `${Weights.Passing} passing, ${Weights.Warning} warning`],
           !!Service.Kind && ['Kind', Service.Kind],

@@ -117,8 +117,8 @@ export function ServicePage({ name, tab }: { name: string; tab?: string }) {
       />
       {primaries > 1 && (
         <Notice tone="warning" title={`${formatCount(primaries)} instances are primary.`}>
-          Unless they are shards, their data can diverge. Konsul does not stop either of them.{' '}
-          <a href={href(['services', name], { tag: 'primary' })}>Show the primaries</a>
+          Unless they are separate shards, their data can diverge. Konsul does not stop either of
+          them. <a href={href(['services', name], { tag: 'primary' })}>Show the primaries</a>
         </Notice>
       )}
       <ServiceRejections service={name} />

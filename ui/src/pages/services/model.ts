@@ -29,7 +29,7 @@ export interface Service {
 }
 
 export interface Instance {
-  Node: { Node: string; Address: string; TaggedAddresses?: Meta };
+  Node: { Node: string; Address: string; TaggedAddresses?: Meta; Meta?: Meta };
   Service: {
     ID: string;
     Service: string;
@@ -120,11 +120,14 @@ const WITH_ROLES = ['postgresql', 'mysql', 'mariadb', 'redis', 'mongodb'];
 /** What a database check last stored, such as "replica, lag 2s". Empty without a role. */
 export function roleOf({ Service, Checks }: Instance): string {
   const check = Checks.find(({ Type }) => WITH_ROLES.includes(Type ?? ''));
-  const role = ['primary', 'replica'].find((tag) => Service.Tags?.includes(tag));
+  const role = ['primary', 'replica', 'failed-primary'].find((tag) => Service.Tags?.includes(tag));
   if (!check || !role) return '';
   const lag = /: replica, (lag \d\S*|not replicating)/.exec(check.Output)?.[1];
   return role === 'replica' && lag ? `${role}, ${lag}` : role;
 }
+
+/** When the source of the instance's results stopped. Empty while they are current. */
+export const staleSince = ({ Node }: Instance) => Node.Meta?.['konsul-stale-since'] ?? '';
 
 /** The system that the instance was synced from. */
 export const sourceOf = ({ Service }: Instance) => Service.Meta?.['external-source'] ?? '';

@@ -70,6 +70,19 @@ describe('service page', () => {
     expect(rows[3]!.textContent).not.toContain('Passingreplica');
   });
 
+  it('shows that the results of an instance are stale', async () => {
+    const Node = { Node: 'n', Address: '', Meta: { 'konsul-stale-since': '2020-01-01T00:00:00Z' } };
+    mockApi({
+      '/v1/browse/services': page([service('db')]),
+      '/v1/browse/instances': page([instance({ Node }, { ID: 'a' }), instance({}, { ID: 'b' })]),
+    });
+    renderAt('/ui/dc1/services/db', <Services />);
+    const table = await screen.findByRole('table', { name: 'Instances' });
+    const rows = within(table).getAllByRole('row');
+    expect(rows[1]!.textContent).toContain('Stale last current');
+    expect(rows[2]!.textContent).not.toContain('Stale');
+  });
+
   it('links to the dashboard and shows a failing node check on the instance', async () => {
     const Checks = [check(), { ...agentCheck('critical'), Output: 'Agent not live' }];
     mockApi({
