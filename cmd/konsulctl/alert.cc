@@ -129,13 +129,27 @@ absl::StatusOr<Outcome> ListAlerts(Api& api, const Parsed& parsed) {
                      "alerts");
 }
 
+absl::StatusOr<Outcome> RetireService(Api& api, const Parsed& parsed) {
+  KONSUL_ASSIGN_OR_RETURN(const http::Response reply,
+                          api.Call("PUT", "/v1/alert/retire/" + parsed.positional[0]));
+  if (reply.status != 200) return UnexpectedReply(reply);
+  return Outcome::Ok(absl::StrCat("Retired service ", parsed.positional[0], "\n"));
+}
+
 }  // namespace
 
 std::vector<Command> AlertCommands() {
   std::vector<Command> all = {
       {"alert list", "", "List firing alerts.",
        WithReadFlags({{"all", Kind::kBool, "", "Include those resolved in the last day."}}), 0, 0,
-       ListAlerts}};
+       ListAlerts},
+      {"alert retire",
+       "SERVICE",
+       "Resolve the alerts of a service that was deregistered on purpose.",
+       {},
+       1,
+       1,
+       RetireService}};
   AddObjectCommands<AlertRules>(all);
   AddObjectCommands<AlertSilences>(all);
   AddObjectCommands<AlertDestinations>(all);

@@ -190,6 +190,7 @@ federation join @federation.token
 federation remove dc2
 timeline -since=1h web
 alert list -all
+alert retire web
 alert rule list
 alert rule write -type=healthy-instances -service=web -threshold=2 web-capacity
 alert rule read web-capacity

@@ -16,6 +16,7 @@
 #include "core/browse/summaries.h"
 #include "core/catalog/history.h"
 #include "core/catalog/instances.h"
+#include "core/catalog/roles.h"
 #include "core/gossip/pool.h"
 #include "core/record/text.h"
 #include "core/state/keys.h"
@@ -31,6 +32,8 @@ using state::Table;
 using Measurements = std::vector<Measurement>;
 
 constexpr Duration kFlappingWindow = 10min;
+// In a namespace. These stay until they are retired, and must leave room for other alerts.
+constexpr size_t kVanishedMax = 256;
 constexpr double kSecondsPerDay = 86'400;
 // In the bytes of LongReads::Work: of comparing a rule with a subject, and of reporting a
 // violation.
@@ -183,7 +186,10 @@ std::string Violation(const Rule& rule, const Measurement& measured) {
                             : absl::StrCat(" expires within ", std::ceil(measured.value), " days"));
   }
   if (measured.value < threshold) return "";
-  if (measured.type == Type::kAnomaly || measured.type == Type::kRemediation) return measured.name;
+  if (measured.type == Type::kAnomaly || measured.type == Type::kRemediation ||
+      measured.type == Type::kStale) {
+    return measured.name;
+  }
   if (measured.type == Type::kQuota)
     return absl::StrCat("At least ", rule.threshold, "% of the quota of ", measured.name,
                         " is used");
@@ -194,36 +200,81 @@ std::string Violation(const Rule& rule, const Measurement& measured) {
                       " times in 10 minutes");
 }
 
-// A database check keeps the tag while the replica responds.
-uint64_t CountLagging(const browse::Model::Service& service) {
-  return static_cast<uint64_t>(std::ranges::count_if(service.unhealthy, [](const auto& each) {
-    return each.second->own.status != browse::Status::kPassing &&
-           !each.second->health().maintenance &&
-           std::ranges::count(each.second->labels->first.tags, "replica") > 0;
-  }));
+// Of a service's instances that are not passing, except those in maintenance.
+struct Impaired {
+  explicit Impaired(const browse::Model::Service& service) {
+    for (const auto& [key, instance] : service.unhealthy) {
+      const browse::Health health = instance->health();
+      if (health.maintenance) continue;
+      ++all;
+      if (health.role == browse::Role::kReplica) ++replicas;
+      if (health.role > browse::Role::kReplica) ++primaries;
+      // A database check keeps the tag while the replica responds.
+      if (instance->own.status != browse::Status::kPassing &&
+          std::ranges::count(instance->labels->first.tags, catalog::kReplicaTag) > 0) {
+        ++lagging;
+      }
+    }
+  }
+
+  uint64_t all = 0, replicas = 0, primaries = 0, lagging = 0;
+};
+
+struct Violated {
+  std::string summary = {};  // empty: the rule holds
+  bool may_begin = true;
+};
+
+// A service that has only replicas by design has no failed primary, and some of them are passing.
+// One without any healthy instance has the alert for that.
+Violated LackOfPrimary(const std::string& name, const browse::Model::Service& service,
+                       const Impaired& impaired) {
+  if (service.primaries.independent() > 0 || impaired.all == 0) return {};
+  const auto [critical, warning, passing] = service.counts;
+  const bool is_missed = impaired.primaries > 0 || (impaired.replicas > 0 && passing == 0);
+  if (!is_missed && passing > 0) return {};
+  return {name + " has no primary that accepts writes", is_missed && warning + passing > 0};
 }
 
-std::string Violation(const Rule& rule, Type type, const std::string& name,
-                      const browse::Model::Service& service, uint64_t lagging) {
-  if (type == Type::kPrimaries)
-    return service.primaries < rule.threshold
-               ? ""
-               : absl::StrCat(name, " has ", service.primaries, " primaries");
+Violated Violation(const Rule& rule, Type type, const std::string& name,
+                   const browse::Model::Service& service, const Impaired& impaired) {
+  if (type == Type::kVanished) return {};
+  if (type == Type::kNoPrimary) return LackOfPrimary(name, service, impaired);
+  if (type == Type::kPrimaries) {
+    const uint64_t primaries = service.primaries.independent();
+    if (primaries < rule.threshold) return {};
+    return {absl::StrCat(name, " has ", primaries, " primaries")};
+  }
   const uint64_t all = service.instances.size();
   if (type == Type::kReplicaLag) {
-    return lagging < rule.threshold
-               ? ""
-               : absl::StrCat(name, " has lagging or stopped replicas: ", lagging, " of ", all,
-                              " instances");
+    if (impaired.lagging < rule.threshold) return {};
+    return {absl::StrCat(name, " has lagging or stopped replicas: ", impaired.lagging, " of ", all,
+                         " instances")};
   }
   const uint64_t critical = service.counts[static_cast<size_t>(browse::Status::kCritical)];
   const uint64_t needed = type == Type::kHealthyInstances
                               ? rule.threshold
                               : std::max<uint64_t>((all * rule.threshold + 99) / 100, 1);
-  if (all - critical >= needed) return "";
-  if (critical == service.maintenance && all >= needed) return kInMaintenance;
-  return absl::StrCat(name, " has ", all - critical, " of ", all, " instances healthy, and needs ",
-                      needed);
+  if (all - critical >= needed) return {};
+  if (critical == service.maintenance && all >= needed) return {kInMaintenance};
+  return {absl::StrCat(name, " has ", all - critical, " of ", all, " instances healthy, and needs ",
+                       needed)};
+}
+
+bool CountsHealthy(Type type) {
+  return type == Type::kHealthyInstances || type == Type::kHealthyPercent;
+}
+
+// Of a service without instances. If they were failing, its outage goes on.
+Violated Violation(const Rule& rule, Type type, const std::string& name, const Departure& departure,
+                   bool has_room) {
+  if (!CountsHealthy(type) && type != Type::kNoPrimary && type != Type::kVanished) return {};
+  const bool has_vanished = !departure.failing && !departure.fires && name == RetiredWith(name) &&
+                            departure.lifetime >= 1s * rule.threshold;
+  return {absl::StrCat(name, " has no registered instances. If that is intended: konsulctl alert ",
+                       "retire ", RetiredWith(name)),
+          type == Type::kVanished ? has_vanished && has_room
+                                  : CountsHealthy(type) && departure.failing};
 }
 
 }  // namespace
@@ -245,16 +296,18 @@ absl::StatusOr<std::vector<Measurement>> Measure(api::Node& space) {
 }
 
 absl::Status Evaluate(api::Node& space, const std::vector<Rule>& rules,
-                      const std::vector<Measurement>& measurements, Found found) {
+                      const std::vector<Measurement>& measurements, Departures departures,
+                      Found found) {
   struct OfServices {
     const Rule& rule;
     Type type;
     bool matched = false;
   };
   // Returns the cost.
-  const auto report = [&](const Rule& rule, const std::string& subject, std::string summary) {
-    if (summary.empty()) return size_t{0};
-    found(rule, {.subject = subject, .service = subject}, std::move(summary));
+  const auto report = [&](const Rule& rule, const std::string& subject, Violated violated) {
+    if (violated.summary.empty()) return size_t{0};
+    found(rule, {.subject = subject, .service = subject}, std::move(violated.summary),
+          violated.may_begin);
     return kViolationWork;
   };
   std::vector<OfServices> of_services;
@@ -264,7 +317,7 @@ absl::Status Evaluate(api::Node& space, const std::vector<Rule>& rules,
     for (const Measurement& each : measurements) {
       if (each.type != type || !Matches(rule.service, each.service)) continue;
       if (std::string summary = Violation(rule, each); !summary.empty())
-        found(rule, each, std::move(summary));
+        found(rule, each, std::move(summary), true);
       KONSUL_RETURN_IF_ERROR(space.long_reads.Work(kViolationWork));
     }
     KONSUL_RETURN_IF_ERROR(space.long_reads.Work(kMatchWork * measurements.size()));
@@ -273,21 +326,40 @@ absl::Status Evaluate(api::Node& space, const std::vector<Rule>& rules,
   if (of_services.empty()) return absl::OkStatus();
   KONSUL_RETURN_IF_ERROR(space.Get<browse::Summaries>().ForEachService(
       [&](const std::string& name, const auto& service) {
-        const uint64_t lagging = CountLagging(service);
+        departures.erase(name);
+        const Impaired impaired(service);
         size_t work = kMatchWork * (of_services.size() + service.unhealthy.size());
         for (OfServices& each : of_services) {
           if (!Matches(each.rule.service, name)) continue;
           each.matched = true;
-          work += report(each.rule, name, Violation(each.rule, each.type, name, service, lagging));
+          work += report(each.rule, name, Violation(each.rule, each.type, name, service, impaired));
         }
         return mutation::On(Mutation::kRulesAreFree) ? 0 : work;
       }));
+  auto vanished = static_cast<size_t>(std::ranges::count_if(
+      departures, [](const auto& each) { return each.second.fires && !each.second.failing; }));
+  for (const auto& [name, departure] : departures) {
+    const bool has_room = vanished < kVanishedMax;
+    size_t work = kMatchWork * of_services.size();
+    for (const OfServices& each : of_services) {
+      if (!Matches(each.rule.service, name)) continue;
+      const Violated violated = Violation(each.rule, each.type, name, departure, has_room);
+      if (each.type == Type::kVanished && violated.may_begin) ++vanished;
+      work += report(each.rule, name, violated);
+    }
+    KONSUL_RETURN_IF_ERROR(space.long_reads.Work(work));
+  }
   for (const OfServices& each : of_services) {
     const std::string name = state::ServiceNameKey(each.rule.service);
-    if (!each.matched && !name.empty() && !name.ends_with('*'))
-      report(each.rule, name, Violation(each.rule, each.type, name, {}, 0));
+    if (!each.matched && RequiresInstances(each.rule))
+      report(each.rule, name, Violation(each.rule, each.type, name, {}, Impaired({})));
   }
   return absl::OkStatus();
+}
+
+bool RequiresInstances(const Rule& rule) {
+  return CountsHealthy(TypeNamed(rule.type)) && !rule.service.empty() &&
+         !rule.service.ends_with('*');
 }
 
 absl::Status ReportOwnCertificate(api::Node& node) {

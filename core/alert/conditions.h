@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "absl/functional/function_ref.h"
+#include "core/alert/departures.h"
 #include "core/alert/store/records.h"
 #include "core/api/node.h"
 
@@ -32,10 +33,16 @@ absl::StatusOr<std::vector<Measurement>> Measure(api::Node& space);
 inline constexpr char kInMaintenance[] = "is in maintenance";
 
 // Calls `found`, which must not suspend, for each subject that violates one of the namespace's
-// rules.
-using Found = absl::FunctionRef<void(const Rule&, const Measurement&, std::string summary)>;
+// rules. Unless `may_begin`, the violation only keeps an alert firing. `departures` has the
+// services that may have no instances left, and are not retired.
+using Found =
+    absl::FunctionRef<void(const Rule&, const Measurement&, std::string summary, bool may_begin)>;
 absl::Status Evaluate(api::Node& space, const std::vector<Rule>& rules,
-                      const std::vector<Measurement>& measurements, Found found);
+                      const std::vector<Measurement>& measurements, Departures departures,
+                      Found found);
+
+// Whether the rule names one service, and is violated whenever that has no instances.
+bool RequiresInstances(const Rule& rule);
 
 }  // namespace konsul::alert
 

@@ -6,6 +6,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "core/agent/url.h"
+#include "core/alert/conditions.h"
 #include "core/alert/feature.h"
 #include "core/alert/objects.h"
 #include "core/alert/store/feature.h"
@@ -17,6 +18,7 @@
 #include "core/base/status.h"
 #include "core/record/json_reader.h"
 #include "core/record/text.h"
+#include "core/state/keys.h"
 #include "core/state/rows.h"
 
 namespace konsul::alert {
@@ -86,7 +88,57 @@ Answer ListOf(Call& call) {
 Answer PutRule(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const boost::json::value body, record::ParseJson(call.request.body));
   KONSUL_ASSIGN_OR_RETURN(Rule rule, Rule::Parse(call.rest, body, call.node.scope == 0));
+  KONSUL_RETURN_IF_ERROR(Permit(call, rule.service, Access::kWrite));
+  KONSUL_RETURN_IF_ERROR(api::RequireLevel(call.node, rule.LevelOfType()));
   return Commit<Rule>(call, {std::move(rule)});
+}
+
+// Fails unless the service has no instances, and an alert says so or may be about to.
+absl::Status RequireRetirable(Call& call, const state::ReadTxn& tables,
+                              const std::string& service) {
+  const std::string quoted = absl::StrCat("\"", absl::CEscape(service), "\"");
+  KONSUL_ASSIGN_OR_RETURN(const Departures departures, FindDepartures(tables, 1ns));
+  bool is_missed = departures.contains(service);
+  KONSUL_RETURN_IF_ERROR(state::ScanRows<Alert>(tables, "", [&](const Alert& alert) {
+    is_missed |= alert.name_space == call.node.name_space && alert.fires() &&
+                 RetiredWith(alert.service) == service && OutlastsInstances(alert);
+    return !is_missed;
+  }));
+  const bool is_visible = Discovers(call.caller, tables, service);
+  if (is_visible && tables.Get(state::Table::kServiceChanges, service))
+    return absl::FailedPreconditionError(quoted + " still has instances: deregister them first");
+  if (!is_visible || !is_missed)
+    return absl::NotFoundError("No service " + quoted + " has vanished from this namespace");
+  KONSUL_ASSIGN_OR_RETURN(const std::vector<Rule> rules, ListRules(tables, call.node.scope == 0));
+  for (const Rule& rule : rules) {
+    if (rule.disabled || !RequiresInstances(rule) || !Matches(rule.service, service)) continue;
+    return absl::FailedPreconditionError(
+        absl::StrCat("The alert rule ", rule.name, " requires ", quoted, ": delete it first"));
+  }
+  return absl::OkStatus();
+}
+
+// The leader resolves the service's alerts when it finds the record.
+Answer Retire(Call& call) {
+  const std::string service = RetiredWith(state::ServiceNameKey(call.rest));
+  if (service.empty()) return absl::InvalidArgumentError("Missing service name");
+  KONSUL_RETURN_IF_ERROR(call.caller.Require(api::Resource::kService, service, Access::kWrite));
+  for (const Instant deadline = call.node.WriteDeadline(); call.node.env.clock.Now() < deadline;) {
+    KONSUL_ASSIGN_OR_RETURN(auto tables, FreezeTable(call, Alert::kTable));
+    call.meta.reset();
+    KONSUL_RETURN_IF_ERROR(RequireRetirable(call, *tables, service));
+    KONSUL_ASSIGN_OR_RETURN(const Index base, state::LastChange(*tables, Alert::kTable));
+    KONSUL_ASSIGN_OR_RETURN(const Index left, state::LastChange(*tables, state::Table::kServices));
+    KONSUL_RETURN_IF_ERROR(tables->status());
+    tables.reset();
+    const Alert record =
+        MakeRetirement(call.node.name_space, service, std::max(base, left).value, TimeIn(call, 0s));
+    KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome,
+                            api::ExecuteAsServer(call.node.root, Update{base.value, {record}}));
+    if (outcome.success) return api::BoolReply(call.request, true);
+  }
+  return absl::ResourceExhaustedError(
+      "Too many concurrent changes: nothing was written, try again");
 }
 
 Answer PutSilence(Call& call) {
@@ -151,6 +203,9 @@ Answer PutDestination(Call& call) {
 api::Endpoints MakeEndpoints() {
   Routes add{{"Alert", &record::Describe<Alert>}};
   add("GET", "/v1/alerts", "alertList", "List firing alerts.", &ListAlerts).parameters = {"all"};
+  add("PUT", "/v1/alert/retire/{service}", "alertRetire",
+      "Resolve the alerts of a service that was deregistered on purpose.", &Retire)
+      .parameters = {};
   add.schema = {"AlertRule", &record::Describe<Rule>};
   add("GET", "/v1/alert/rules", "alertRuleList", "List alert rules.", &ListOf<Rule>);
   add("GET", "/v1/alert/rule/{name}", "alertRuleRead", "Read an alert rule.", &ReadOne<Rule>);

@@ -2,6 +2,7 @@
 // acknowledged, so the next leader sends what is missing
 // (docs/internals/decisions/0050-alerts-and-timeline.md).
 #include <algorithm>
+#include <cmath>
 #include <map>
 #include <memory>
 #include <optional>
@@ -17,6 +18,7 @@
 #include "core/api/runtimes.h"
 #include "core/api/supervisor.h"
 #include "core/base/status.h"
+#include "core/cluster/stale.h"
 #include "core/portal/facts.h"
 #include "core/record/text.h"
 #include "core/state/rows.h"
@@ -35,6 +37,8 @@ constexpr int kPauseFactor = 50;
 constexpr Duration kSharedCostMax = 20ms;
 constexpr size_t kUpdateRowsMax = 64, kCausesSent = 3, kUndoBytesMax = 1024;
 constexpr Duration kResolvedKept = 24h;
+// For how long after its rule's For a deregistration can start an alert.
+constexpr Duration kDepartureWindow = 10min;
 
 // At most one alert with the same identity fires.
 std::string IdentityOf(const Alert& alert) {
@@ -49,6 +53,13 @@ std::string IdentityOf(const std::string& name_space, const Rule& rule,
 
 // It brings its own cause, and gets no recovery message.
 bool IsNotice(const Alert& alert) { return TypeNamed(alert.type) == Type::kRemediation; }
+
+Measurement MeasurementOf(const std::string& name, const cluster::StoppedSource& source) {
+  if (source.nodes == 0) return {Type::kStale, name, HUGE_VAL, source.reason};
+  return {Type::kStale, name, static_cast<double>(source.nodes),
+          absl::StrCat("The results of ", source.nodes, source.nodes == 1 ? " node" : " nodes",
+                       " are stale. ", source.reason)};
+}
 
 class Evaluator final : public api::Job {
  public:
@@ -83,9 +94,16 @@ class Evaluator final : public api::Job {
   struct Observed {
     uint64_t scope = 0;
     std::vector<Measurement> measurements = {};
+    Departures departures = {};
     Instant remeasure = Instant::Past(), due = Instant::Past();
     uint64_t round = 0;  // in which its rules were last evaluated
     double omitted = 0;
+  };
+
+  // What the stored alerts say about the services of a namespace.
+  struct Remembered {
+    Departures firing;
+    std::map<std::string, uint64_t> retired;  // up to that index
   };
 
   // A deposed leader neither writes nor sends what it concluded from outdated tables.
@@ -117,6 +135,7 @@ class Evaluator final : public api::Job {
     ++round_;
     cost_ = {};
     in_maintenance_.clear();
+    KONSUL_RETURN_IF_ERROR(Remember());
     KONSUL_RETURN_IF_ERROR(ObserveIfDue(node_));
     for (const std::string& name : node_.namespaces->Names()) {
       if (const auto space = node_.namespaces->Find(name))
@@ -129,6 +148,65 @@ class Evaluator final : public api::Job {
       const bool holds = space != observed_.end() && each->second.round >= space->second.round;
       each = holds ? std::next(each) : conditions_.erase(each);
     }
+    return absl::OkStatus();
+  }
+
+  absl::Status Remember() {
+    remembered_.clear();
+    for (const auto& [id, alert] : alerts_) {
+      KONSUL_RETURN_IF_ERROR(node_.long_reads.Work(0));
+      if (IsRetirement(alert))
+        remembered_[alert.name_space].retired[alert.service] = IndexOf(alert);
+      if (!alert.fires() || !OutlastsInstances(alert)) continue;
+      Departure& departure = remembered_[alert.name_space].firing[alert.service];
+      departure.index = IndexOf(alert);
+      departure.failing |= TypeNamed(alert.type) != Type::kVanished;
+      departure.fires = true;
+    }
+    return absl::OkStatus();
+  }
+
+  bool IsRetired(const std::string& name_space, const std::string& service, uint64_t index) const {
+    const auto space = remembered_.find(name_space);
+    if (space == remembered_.end()) return false;
+    const auto retired = space->second.retired.find(RetiredWith(service));
+    return retired != space->second.retired.end() && retired->second >= index;
+  }
+
+  // The services that raise an alert if they have no instances.
+  absl::StatusOr<Departures> Missed(const std::string& name_space, const Observed& observed) {
+    Departures all = std::move(remembered_[name_space].firing);
+    for (const auto& [service, departure] : observed.departures) {
+      KONSUL_RETURN_IF_ERROR(node_.long_reads.Work(0));
+      Departure& known = all.try_emplace(service, departure).first->second;
+      known.index = std::max(known.index, departure.index);
+      known.failing |= departure.failing;
+    }
+    for (auto each = all.begin(); each != all.end();) {
+      KONSUL_RETURN_IF_ERROR(node_.long_reads.Work(0));
+      const bool is_retired = IsRetired(name_space, each->first, each->second.index);
+      each = is_retired ? all.erase(each) : std::next(each);
+    }
+    return all;
+  }
+
+  absl::Status Remeasure(api::Node& space, const std::vector<Rule>& rules, Observed& observed) {
+    const Instant next = node_.env.After(kMeasureInterval);
+    KONSUL_ASSIGN_OR_RETURN(observed.measurements, Measure(space));
+    // The default namespace comes first in each round.
+    if (space.scope == 0) KONSUL_RETURN_IF_ERROR(sources_.Update());
+    for (const auto& [name, source] : sources_.stopped()) {
+      if (source.name_space == space.name_space)
+        observed.measurements.push_back(MeasurementOf(name, source));
+    }
+    Duration longest{};
+    for (const Rule& rule : rules)
+      longest = std::max(longest, record::ParseDuration(rule.hold).value_or(0s));
+    const Duration since = Duration(node_.env.clock.WallNow().ns) - longest - kDepartureWindow;
+    const api::FrozenTables tables(space.long_reads, space.store);
+    KONSUL_ASSIGN_OR_RETURN(observed.departures, FindDepartures(tables, since));
+    KONSUL_RETURN_IF_ERROR(tables.status());
+    observed.remeasure = next;
     return absl::OkStatus();
   }
 
@@ -154,11 +232,9 @@ class Evaluator final : public api::Job {
     KONSUL_ASSIGN_OR_RETURN(const auto silences, state::ListRows<Silence>(*tables));
     KONSUL_RETURN_IF_ERROR(tables->status());
     tables.reset();
-    if (node_.env.clock.Now() >= observed.remeasure) {
-      const Instant next = node_.env.After(kMeasureInterval);
-      KONSUL_ASSIGN_OR_RETURN(observed.measurements, Measure(space));
-      observed.remeasure = next;
-    }
+    if (node_.env.clock.Now() >= observed.remeasure)
+      KONSUL_RETURN_IF_ERROR(Remeasure(space, rules, observed));
+    KONSUL_ASSIGN_OR_RETURN(Departures missed, Missed(space.name_space, observed));
     observed.omitted = 0;
     const Instant now = node_.env.clock.Now();
     // '0' follows '/'.
@@ -166,15 +242,16 @@ class Evaluator final : public api::Job {
         static_cast<size_t>(std::distance(conditions_.lower_bound(space.name_space + "/"),
                                           conditions_.lower_bound(space.name_space + "0")));
     const auto note = [&](const Rule& rule, const Measurement& of, std::string summary,
-                          bool may_begin = true) {
+                          bool may_begin) {
       const std::string identity = IdentityOf(space.name_space, rule, of.subject);
       if (summary == kInMaintenance) {
         if (firing_.contains(identity)) in_maintenance_.insert(identity);
         return;
       }
+      if (!may_begin && !firing_.contains(identity)) return;
       const bool fits = conditions_.contains(identity) || HasRoom(space, ++count);
-      if (!firing_.contains(identity) && (!fits || !may_begin)) {
-        observed.omitted += may_begin ? 1 : 0;
+      if (!fits && !firing_.contains(identity)) {
+        ++observed.omitted;
         return;
       }
       Alert alert{.rule = rule.name,
@@ -209,7 +286,7 @@ class Evaluator final : public api::Job {
              sender.failures() >= rule.threshold);
       }
     }
-    return Evaluate(space, rules, observed.measurements, note);
+    return Evaluate(space, rules, observed.measurements, std::move(missed), note);
   }
 
   // For a namespace's violation with this number, from 1.
@@ -264,11 +341,12 @@ class Evaluator final : public api::Job {
     if (in_maintenance_.contains(IdentityOf(alert)))
       return absl::StrCat(alert.service, " has not recovered, but ", kInMaintenance);
     const auto space = SpaceNamed(alert.name_space);
-    if (!alert.service.empty() &&
-        (space == nullptr ||
-         !space->store.Read()->Get(state::Table::kServiceChanges, alert.service)))
-      return alert.service + " has not recovered: it has no registered instances";
-    return alert.summary;
+    const bool is_registered =
+        space != nullptr && space->store.Read()->Get(state::Table::kServiceChanges, alert.service);
+    if (alert.service.empty() || is_registered) return alert.summary;
+    if (IsRetired(alert.name_space, alert.service, IndexOf(alert)))
+      return alert.service + " was retired";
+    return alert.service + " has not recovered: it has no registered instances";
   }
 
   // Brings one alert up to date. Returns whether it has changed.
@@ -395,11 +473,13 @@ class Evaluator final : public api::Job {
 
   api::Node& node_;
   Runtime& runtime_;
+  cluster::SourceSurvey sources_{node_};
   uint64_t base_ = 0;                    // the table's index that the next two reflect; 0: none
   std::map<std::string, Alert> alerts_;  // by ID
   std::set<std::string> firing_;         // identities
-  std::map<std::string, Condition> conditions_;  // by identity
-  std::map<std::string, Observed> observed_;     // by namespace
+  std::map<std::string, Condition> conditions_;   // by identity
+  std::map<std::string, Observed> observed_;      // by namespace
+  std::map<std::string, Remembered> remembered_;  // likewise
   std::set<std::string> in_maintenance_;  // identities that this round resolves for that reason
   uint64_t round_ = 0;
   std::string now_;

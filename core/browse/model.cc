@@ -3,7 +3,6 @@
 #include <set>
 #include <utility>
 
-#include "absl/algorithm/container.h"
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "core/base/check.h"
@@ -11,6 +10,7 @@
 #include "core/catalog/dependencies.h"
 #include "core/catalog/instances.h"
 #include "core/catalog/reader.h"
+#include "core/catalog/roles.h"
 #include "core/record/codec_impl.h"
 #include "core/record/json_reader.h"
 #include "core/state/keys.h"
@@ -47,14 +47,21 @@ struct CheckRow {
   }
 };
 
+Role RoleOf(const std::vector<std::string>& tags) {
+  const absl::string_view role = catalog::RoleIn(tags);
+  if (role == catalog::kPrimaryTag) return Role::kPrimary;
+  if (role == catalog::kMultiPrimaryTag) return Role::kMultiPrimary;
+  if (role == catalog::kFailedPrimaryTag) return Role::kFailedPrimary;
+  return role == catalog::kReplicaTag ? Role::kReplica : Role::kNone;
+}
+
 template <typename Check>
 Health HealthOf(const Check& check) {
   if (catalog::IsMaintenance(check.id)) return {Status::kCritical, true};
   return {.status = check.status == catalog::kCritical  ? Status::kCritical
                     : check.status == catalog::kWarning ? Status::kWarning
                                                         : Status::kPassing,
-          .primary = catalog::HasRoles(check.type) &&
-                     absl::c_linear_search(check.service_tags, "primary")};
+          .role = catalog::HasRoles(check.type) ? RoleOf(check.service_tags) : Role::kNone};
 }
 
 // Of the instance's own checks, or with an empty id of the node's.
@@ -123,7 +130,7 @@ absl::Status Model::Load(const FrozenTables& tables) {
   return ScanAll(tables, Table::kChecks, [&](auto key, auto row) -> absl::Status {
     KONSUL_ASSIGN_OR_RETURN(const CheckRow check, record::Decode<CheckRow>(row));
     const Health health = HealthOf(check);
-    if (health.status == Status::kPassing && !health.primary) return absl::OkStatus();
+    if (health.status == Status::kPassing && health.role == Role::kNone) return absl::OkStatus();
     if (check.service_id.empty()) {
       const auto node = nodes.find(NodeOf(key));
       if (node != nodes.end()) return SetHealth(tables, node, node->second.health.With(health));
@@ -216,7 +223,7 @@ void Model::Count(const Map<Instance>::value_type& entry, bool add) {
   KONSUL_CHECK(add || count > 0);
   KONSUL_CHECK(!health.maintenance || health.status == Status::kCritical);
   count = add ? count + 1 : count - 1;
-  if (health.is_primary()) add ? ++service.primaries : --service.primaries;
+  service.primaries.Count(health, add);
   if (health.status == Status::kPassing) return;
   if (add) {
     service.maintenance += health.maintenance;
@@ -265,7 +272,8 @@ void Model::Remove(Map<Instance>::iterator entry) {
   const auto [critical, warning, passing] = service.counts;
   KONSUL_CHECK(critical + warning + passing == service.instances.size());
   KONSUL_CHECK(critical + warning == service.unhealthy.size());
-  KONSUL_CHECK(service.maintenance <= critical && service.primaries <= warning + passing);
+  KONSUL_CHECK(service.maintenance <= critical);
+  KONSUL_CHECK(service.primaries.single + service.primaries.multi <= warning + passing);
   if (--instance.labels->second.instances == 0) service.labels.erase(instance.labels);
   KONSUL_CHECK(service.labels.empty() == service.instances.empty());
   if (service.instances.empty()) services.erase(instance.service);
@@ -303,7 +311,7 @@ absl::StatusOr<const Rollup*> Model::RollupOf(const FrozenTables& tables, Servic
       const Health health = instance->health();
       ++rollup.counts[static_cast<size_t>(health.status)];
       rollup.maintenance += health.maintenance;
-      rollup.primaries += health.is_primary();
+      rollup.primaries.Count(health, true);
       auto& [labels, use] = *instance->labels;
       rollup.last = &labels;
       if (std::exchange(use.counted_in, rollups_) != rollups_) rollup.labels.push_back(&labels);

@@ -29,18 +29,33 @@ inline std::string NameOf(Status status) {
   return std::string(kStatusNames[static_cast<size_t>(status)]);
 }
 
+// Those of core/catalog/roles.h.
+enum class Role : uint8_t { kNone, kReplica, kFailedPrimary, kMultiPrimary, kPrimary };
+
 // The worst of some checks.
 struct Health {
   Health With(Health other) const {
     return {std::min(status, other.status), maintenance || other.maintenance,
-            primary || other.primary};
+            std::max(role, other.role)};
   }
 
-  bool is_primary() const { return primary && status != Status::kCritical; }
+  bool serves_as(Role wanted) const { return role == wanted && status != Status::kCritical; }
 
   Status status = Status::kPassing;
   bool maintenance = false;  // implies kCritical
-  bool primary = false;      // a database check has tagged it so
+  Role role = Role::kNone;   // according to a database check
+};
+
+// The primaries of a service that are not critical.
+struct Primaries {
+  void Count(Health health, bool add) {
+    if (health.serves_as(Role::kPrimary)) add ? ++single : --single;
+    if (health.serves_as(Role::kMultiPrimary)) add ? ++multi : --multi;
+  }
+  // Those of a cluster that has several by design count as one.
+  uint64_t independent() const { return single + std::min<uint64_t>(multi, 1); }
+
+  uint64_t single = 0, multi = 0;
 };
 
 // Indexed by Status.
@@ -69,7 +84,8 @@ struct Rollup {
 
   uint64_t audience = 0;  // Model::AudienceOf
   Counts counts = {};
-  uint64_t maintenance = 0, primaries = 0;
+  uint64_t maintenance = 0;
+  Primaries primaries = {};
   uint64_t sidecars = 0;              // set by a View that folds them
   std::vector<const Labels*> labels;  // each once
   // Of the last instance, whose spelling of the name /v1/catalog/services also uses.
@@ -95,7 +111,8 @@ class Model {
     // By the keys of Model::instances: all, and those that are not passing.
     std::map<absl::string_view, const Instance*> instances, unhealthy;
     Counts counts = {};
-    uint64_t maintenance = 0, primaries = 0;
+    uint64_t maintenance = 0;
+    Primaries primaries = {};
     std::map<Labels, LabelUse> labels;
     std::vector<Rollup> rollups;  // cached, oldest first; cleared by any change
   };

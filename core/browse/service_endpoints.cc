@@ -74,7 +74,8 @@ struct ServiceItem : Totals {
             .About("Instances in maintenance; also counted as critical."),
         Field("Primaries", &ServiceItem::primaries, kNotStored)
             .WhenEmpty(record::Empty::kZeroLeftOut)
-            .About("Non-critical instances that a database check has tagged primary."),
+            .About("Non-critical instances that a database check has tagged primary. Those tagged "
+                   "multi-primary count as one."),
         Field("Sidecars", &ServiceItem::sidecars, kNotStored)
             .WhenEmpty(record::Empty::kZeroLeftOut)
             .About("With fold-sidecars: the number of its sidecar proxies."));
@@ -135,7 +136,7 @@ absl::Status WriteService(const api::FrozenTables& tables, const Rollup& rollup,
   for (const absl::string_view tag : tags) item.tags.emplace_back(tag);
   item.Add(rollup.counts);
   item.maintenance = rollup.maintenance;
-  item.primaries = rollup.primaries;
+  item.primaries = rollup.primaries.independent();
   item.sidecars = rollup.sidecars;
   return writer.Add(item);
 }

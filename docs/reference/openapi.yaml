@@ -5889,6 +5889,36 @@ paths:
       x-tried:
         - {step: 4002, name: alertList, target: '/v1/alerts', status: 200}
 
+  /v1/alert/retire/{service}:
+    parameters:
+      - {name: service, in: path, required: true, description: The name of the service., schema: {type: string}, example: billing}
+    put:
+      tags: [alert]
+      operationId: alertRetire
+      summary: Resolve the alerts of a service that was deregistered on purpose.
+      x-permission: service:write
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+      responses:
+        '200':
+          description: True. The leader resolves the alerts when it next evaluates the rules.
+          content:
+            application/json:
+              schema: {type: boolean}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404':
+          description: No such service has vanished.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples: {alertRetire: {value: 'No service "billing" has vanished from this namespace'}}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4003, name: alertRetire, target: '/v1/alert/retire/billing', status: 404}
+
   /v1/alert/rules:
     get:
       tags: [alert]
@@ -5908,7 +5938,7 @@ paths:
           content:
             application/json:
               schema: {type: array, items: {$ref: '#/components/schemas/AlertRule'}}
-              examples: {alertRuleList: {value: [{"Name":"anomaly","Type":"anomaly","Service":"","Threshold":1,"For":"0s","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"certificate-expiring","Type":"certificate-expiry","Service":"","Threshold":7,"For":"1m","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"destination-failing","Type":"destination","Service":"","Threshold":3,"For":"0s","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"multiple-primaries","Type":"multiple-primaries","Service":"","Threshold":2,"For":"30s","Severity":"critical","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"remediation","Type":"remediation","Service":"","Threshold":1,"For":"0s","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"replica-lag","Type":"replica-lag","Service":"","Threshold":1,"For":"1m","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"replication-lag","Type":"replication-lag","Service":"","Threshold":60,"For":"1m","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"server-down","Type":"healthy-percent","Service":"consul","Threshold":100,"For":"2m","Severity":"critical","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"service-down","Type":"healthy-instances","Service":"","Threshold":1,"For":"30s","Severity":"critical","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"service-flapping","Type":"flapping","Service":"","Threshold":5,"For":"30s","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"web-capacity","Type":"healthy-instances","Service":"web","Threshold":2,"For":"30s","Severity":"critical","Description":"","Disabled":false,"CreateIndex":50,"ModifyIndex":50}]}}
+              examples: {alertRuleList: {value: [{"Name":"anomaly","Type":"anomaly","Service":"","Threshold":1,"For":"0s","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"certificate-expiring","Type":"certificate-expiry","Service":"","Threshold":7,"For":"1m","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"destination-failing","Type":"destination","Service":"","Threshold":3,"For":"0s","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"multiple-primaries","Type":"multiple-primaries","Service":"","Threshold":2,"For":"30s","Severity":"critical","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"no-primary","Type":"no-primary","Service":"","Threshold":1,"For":"1m","Severity":"critical","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"remediation","Type":"remediation","Service":"","Threshold":1,"For":"0s","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"replica-lag","Type":"replica-lag","Service":"","Threshold":1,"For":"1m","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"replication-lag","Type":"replication-lag","Service":"","Threshold":60,"For":"1m","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"server-down","Type":"healthy-percent","Service":"consul","Threshold":100,"For":"2m","Severity":"critical","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"service-down","Type":"healthy-instances","Service":"","Threshold":1,"For":"30s","Severity":"critical","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"service-flapping","Type":"flapping","Service":"","Threshold":5,"For":"30s","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"service-vanished","Type":"vanished","Service":"","Threshold":60,"For":"2m","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"stale-results","Type":"stale-results","Service":"","Threshold":1,"For":"1m","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"web-capacity","Type":"healthy-instances","Service":"web","Threshold":2,"For":"30s","Severity":"critical","Description":"","Disabled":false,"CreateIndex":50,"ModifyIndex":50}]}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
         default: {$ref: '#/components/responses/Error'}
@@ -11222,7 +11252,7 @@ components:
         Warning: {type: integer}
         Critical: {type: integer}
         Maintenance: {type: integer, description: Instances in maintenance; also counted as critical.}
-        Primaries: {type: integer, format: uint64, description: Non-critical instances that a database check has tagged primary. Missing when empty.}
+        Primaries: {type: integer, format: uint64, description: Non-critical instances that a database check has tagged primary. Those tagged multi-primary count as one. Missing when empty.}
         Sidecars: {type: integer, format: uint64, description: 'With fold-sidecars: the number of its sidecar proxies. Missing when empty.'}
     BrowseSession:
       type: object

@@ -36,6 +36,7 @@ spec:
     refused rule/x | $(low),"For":"25h" | For:
     refused rule/x | $(low),"Service":"*a" | Service:
     refused rule/x | "Type":"destination","Service":"a" | Service: remove
+    refused rule/x | "Type":"stale-results","Service":"a" | Service: remove
     refused rule/x | $(low),"Severity":"" | Severity:
     refused rule/x | $(low),"Other":1 | Other
     refused silence/x | | Duration:
@@ -101,7 +102,24 @@ spec:
     # A failing destination is shown, and gets the recovery later.
     mock POST /slack 503
     PUT $(a)/destination/am {"Type":"alertmanager","URL":"http://$(mock)","Secret":"t","Heartbeat":"1h","GroupWait":"0s"}
+    PUT $(a)/retire/web
+      < 409 still has instances
     PUT /v1/catalog/deregister {"Node":"h1"}
+
+    # The outage outlasts the instances, an election and a restore, until somebody retires the service.
+    var gone has no registered instances. If that is intended: konsulctl alert retire
+    firing "web $(gone) web","<b> $(gone) <b>"
+    disturb
+    sleep 15s
+    firing "web $(gone) web","<b> $(gone) <b>"
+    PUT $(a)/retire/wep
+      < 404 has vanished
+    as $(dev)
+    PUT $(a)/retire/%3Cb%3E
+      < 403
+    PUT $(a)/retire/WEB
+    as $(root)
+    PUT $(a)/retire/%3Cb%3E
     firing "Notifications to chat fail: HTTP status 503"
     GET $(a)/destinations
       = /1 {"Pending":2,"Error":"Notifications to chat fail: HTTP status 503"}
@@ -110,7 +128,7 @@ spec:
     mock POST /slack 200
     firing
     received POST /slack
-      ~ . RESOLVED: web has not recovered: it has no registered instances
+      ~ . RESOLVED: web was retired
     received POST /api/v2/alerts
       ~ . KonsulHeartbeat
       ~ . destination-failing
@@ -144,6 +162,44 @@ spec:
       ~ . db has not recovered, but is in maintenance
     PUT $(a)/rule/service-down {"Disabled":true}
 
+    # A healthy service that vanishes raises a warning, unless it was short-lived or retired in time.
+    PUT $(a)/rule/service-vanished {"For":"15s","Threshold":20}
+    for name old | old-sidecar-proxy | planned
+      instance h7 | $(name) | passing
+    end
+    sleep 21s
+    instance h7 | job | passing
+    PUT /v1/catalog/deregister {"Node":"h7"}
+    PUT $(a)/retire/planned
+    sleep 30s
+    firing "old $(gone) old"
+    instance h7 | old | passing
+    firing
+    PUT $(a)/rule/service-vanished {"Disabled":true}
+
+    # NODE | SERVICE | STATUS | TAGS
+    define database
+      PUT /v1/catalog/register {"Node":"$(1)","Address":"192.0.2.1","Service":{"Service":"$(2)","Tags":[$(4)]},
+      ... "Check":{"Name":"$(2)","ServiceID":"$(2)","Status":"$(3)","Type":"redis"}}
+    end
+    # Neither a cluster with several primaries nor a service with only replicas raises an alert.
+    for rule no-primary | multiple-primaries
+      PUT $(a)/rule/$(rule) {"For":"0s"}
+    end
+    database h8 | shards | passing | "primary","multi-primary"
+    database h9 | shards | passing | "primary","multi-primary"
+    database h8 | readers | passing | "replica"
+    database h9 | readers | critical
+    database h8 | orders | passing | "replica"
+    database h9 | orders | critical | "failed-primary"
+    sleep 3s
+    firing "orders has no primary that accepts writes"
+    database h8 | orders | critical
+    sleep 3s
+    firing "orders has no primary that accepts writes"
+    database h8 | orders | passing | "primary"
+    firing
+
     # The other types. A named service may be missing.
     for rule multiple-primaries | replica-lag | service-flapping | quota-nearly-used?ns=team
       PUT $(a)/rule/$(rule) {"For":"0s"}
@@ -161,6 +217,10 @@ spec:
     PUT /v1/kv/a?ns=team 1
     firing "gone has 0 of 0 instances healthy, and needs 1","pg has 2 primaries",
     ... "pg has lagging or stopped replicas: 1 of 3 instances","A check of api failed at least 5 times in 10 minutes"
+    instance h6 | gone | passing
+    PUT /v1/catalog/deregister {"Node":"h6","ServiceID":"gone"}
+    PUT $(a)/retire/gone
+      < 409 rule gone requires
     firing "At least 90% of the quota of 1 keys is used" | ns=team
     GET /v1/alerts?ns=*
       len . 5

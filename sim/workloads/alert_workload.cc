@@ -1,6 +1,7 @@
 // Services fail and recover, and the webhook refuses notifications or loses its responses.
 //   alert-delivery  an outage raises at most one alert. After healing, exactly the failed services
-//                   have a firing one, and the webhook knows the final status of every alert
+//                   have a firing one, and the webhook knows the final status of every alert. The
+//                   alert of a deregistered service fires until that is retired
 #include <map>
 #include <memory>
 #include <set>
@@ -58,10 +59,13 @@ class AlertWorkload final : public InsistentWorkload {
         KONSUL_ASSIGN_OR_RETURN(const Json all, Insist(env, "GET", "/v1/alerts?all&consistent"));
         Note(all, received_);
       }
+      // A restore may also have removed services that were failing.
+      for (uint64_t i = 0; i < kServices; ++i) Retire(env, i).IgnoreError();
       KONSUL_RETURN_IF_ERROR(AwaitAgreement(env));
       for (const bool fails : {true, false}) {
         for (uint64_t i = 0; i < kServices; ++i) KONSUL_RETURN_IF_ERROR(SetHealth(env, i, fails));
         KONSUL_RETURN_IF_ERROR(AwaitAgreement(env));
+        if (fails) KONSUL_RETURN_IF_ERROR(DeregisterAndRetire(env));
       }
       return Insist(env, "DELETE", "/v1/alert/destination/alerted").status();
     });
@@ -112,7 +116,26 @@ class AlertWorkload final : public InsistentWorkload {
     return Insist(env, "PUT", "/v1/catalog/register", body, &outages.possible).status();
   }
 
-  absl::Status AwaitAgreement(const env::Env& env) {
+  absl::Status Retire(const env::Env& env, uint64_t i) {
+    http::Client client(env, context_.servers[i % context_.servers.size()]);
+    const std::string path = absl::StrCat("/v1/alert/retire/alerted-", i);
+    KONSUL_ASSIGN_OR_RETURN(const http::Response response,
+                            client.Do(context_.Request("PUT", path), env.After(10s)));
+    return response.status == 200 ? absl::OkStatus() : absl::UnavailableError(response.body);
+  }
+
+  // While all services are failing.
+  absl::Status DeregisterAndRetire(const env::Env& env) {
+    const Json instance = Make(R"({"Node": "alerted", "ServiceID": "alerted-0"})");
+    KONSUL_RETURN_IF_ERROR(Insist(env, "PUT", "/v1/catalog/deregister", instance).status());
+    KONSUL_RETURN_IF_ERROR(env.Sleep(2s));
+    KONSUL_RETURN_IF_ERROR(AwaitAgreement(env, {"alerted-0"}));
+    KONSUL_RETURN_IF_ERROR(Insist(env, "PUT", "/v1/alert/retire/alerted-0").status());
+    return AwaitAgreement(env);
+  }
+
+  // `missed`: the failed services that have no instances.
+  absl::Status AwaitAgreement(const env::Env& env, const std::multiset<std::string>& missed = {}) {
     // Longer than the longest backoff.
     for (const Instant end = env.After(2min); !context_.failed();) {
       KONSUL_RETURN_IF_ERROR(env.Sleep(1s));
@@ -120,7 +143,7 @@ class AlertWorkload final : public InsistentWorkload {
                               Insist(env, "GET", "/v1/health/node/alerted?consistent"));
       KONSUL_ASSIGN_OR_RETURN(const Json alerts, Insist(env, "GET", "/v1/alerts?all&consistent"));
       Note(alerts, listed_);
-      std::multiset<std::string> failed, firing;
+      std::multiset<std::string> failed = missed, firing;
       for (const record::JsonView each : record::JsonView(checks).List()) {
         if (each["Status"].Text() == "critical") failed.insert(each["ServiceName"].Text());
       }

@@ -356,6 +356,7 @@ ROWS = [
         Row("configHistory", "GET /v1/config-history/service-defaults/$x-svc", "$x-meta",
             needs="service:read"),
         Row("alertList", "GET /v1/alerts", needs="any token"),
+        Row("alertRetire", "PUT /v1/alert/retire/$x-gone", allowed=404),
         Row("alertRuleWrite", 'PUT /v1/alert/rule/$x-rule {"Type":"flapping","Service":"$x-svc"}'),
         Row("alertRuleRead", "GET /v1/alert/rule/$x-rule", "flapping"),
         filtered("alertRuleList", "GET /v1/alert/rules", "$x-rule"),

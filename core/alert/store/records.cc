@@ -23,9 +23,12 @@ constexpr struct {
                   {"healthy-percent", "percent", 50, 1, 100},
                   {"flapping", "failures", 5, 2, 1000},
                   {"multiple-primaries", "primaries", 2, 2, 1000},
+                  {"no-primary", "primary", 1, 1, 1},
+                  {"vanished", "seconds", 60, 0, kLifetimeMax / 1s},
                   {"replica-lag", "replicas", 1, 1, 1000},
                   {"anomaly", "(2: only critical ones)", 1, 1, 2},
                   {"remediation", "(2: only failures and approvals)", 1, 1, 2},
+                  {"stale-results", "nodes", 1, 1, 1'000'000},
                   {"quota", "percent", 90, 1, 100},
                   {"replication-lag", "seconds", 60, 1, 86'400},
                   {"certificate-expiry", "days", 7, 1, kCertificateDaysMax},
@@ -59,6 +62,9 @@ std::vector<Rule> Rule::BuiltIn(bool in_default) {
   add("service-down", Type::kHealthyInstances, "30s", "critical");
   add("service-flapping", Type::kFlapping, "30s", "warning");
   add("multiple-primaries", Type::kPrimaries, "30s", "critical");
+  add("no-primary", Type::kNoPrimary, "1m", "critical");
+  add("service-vanished", Type::kVanished, "2m", "warning");
+  add("stale-results", Type::kStale, "1m", "warning");
   add("replica-lag", Type::kReplicaLag, "1m", "warning");
   add("anomaly", Type::kAnomaly, "0s", "warning");
   add("remediation", Type::kRemediation, "0s", "warning");
@@ -73,6 +79,13 @@ std::vector<Rule> Rule::BuiltIn(bool in_default) {
   servers.service = "consul";
   servers.threshold = 100;
   return rules;
+}
+
+uint64_t Rule::LevelOfType() const {
+  const Type known = TypeNamed(type);
+  const bool is_later =
+      known == Type::kNoPrimary || known == Type::kVanished || known == Type::kStale;
+  return is_later ? state::kLevelShares : kLevel;
 }
 
 absl::StatusOr<Rule> Rule::Parse(absl::string_view name, const boost::json::value& json,
@@ -109,7 +122,7 @@ absl::Status Rule::Validate() const {
   }
   const auto& info = kRuleTypes[static_cast<size_t>(known)];
   checks.Pattern("Service", service);
-  checks.Require(service.empty() || known < Type::kQuota, "Service",
+  checks.Require(service.empty() || known < Type::kStale, "Service",
                  "remove it, since the type " + type + " is not about services");
   checks.Require(threshold >= info.least && threshold <= info.most, "Threshold",
                  absl::StrCat("use ", info.least, " to ", info.most, " ", info.unit));

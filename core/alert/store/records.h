@@ -10,6 +10,7 @@
 
 #include "absl/status/statusor.h"
 #include "absl/types/span.h"
+#include "core/base/time.h"
 #include "core/record/field.h"
 #include "core/state/level.h"
 #include "core/state/table.h"
@@ -18,19 +19,23 @@ namespace konsul::alert {
 
 inline constexpr char kFeatureName[] = "alerts";  // in disable_features
 inline constexpr uint64_t kCertificateDaysMax = 90;
+inline constexpr Duration kLifetimeMax = std::chrono::minutes(10);  // of the type `vanished`
 
 // Whether a name matches a pattern: empty for all, a name, or a prefix with "*". Ignores case.
 bool Matches(absl::string_view pattern, absl::string_view name);
 
-// Those before kQuota are about services, and those after kQuota about the whole cluster.
+// Those before kStale are about services, and those after kQuota about the whole cluster.
 enum class Type : uint8_t {
   kHealthyInstances,
   kHealthyPercent,
   kFlapping,
   kPrimaries,
+  kNoPrimary,
+  kVanished,
   kReplicaLag,
   kAnomaly,
   kRemediation,
+  kStale,
   kQuota,
   kReplicationLag,
   kCertificate,
@@ -56,6 +61,8 @@ struct Rule {
                                     bool in_default);
   // A stored rule with the same name replaces one of these.
   static std::vector<Rule> BuiltIn(bool in_default);
+  // Servers below this feature level do not know the rule's type.
+  uint64_t LevelOfType() const;
   std::string Key() const { return name; }
   absl::Status Validate() const;
   static constexpr auto Fields() {

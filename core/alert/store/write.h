@@ -3,6 +3,8 @@
 #ifndef KONSUL_CORE_ALERT_STORE_WRITE_H_
 #define KONSUL_CORE_ALERT_STORE_WRITE_H_
 
+#include <algorithm>
+
 #include "absl/strings/str_cat.h"
 #include "core/alert/store/records.h"
 #include "core/state/command_policy.h"
@@ -42,6 +44,10 @@ state::OutcomeOr Apply(state::Effects& effects, const Write<Row>& write) {
   }
   if (const absl::Status valid = write.row.Validate(); !valid.ok())
     return Outcome::Refused(std::string(valid.message()));
+  if constexpr (std::is_same_v<Row, Rule>) {
+    if (write.row.LevelOfType() > std::max(state::LevelOf(effects.read()), Rule::kLevel))
+      return Outcome::Refused("Type: upgrade all servers first");
+  }
   size_t rows = 0;
   effects.read().Scan(Row::kTable, "",
                       [&](auto, auto) { return !before && ++rows < Row::kRowsMax; });

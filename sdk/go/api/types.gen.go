@@ -902,7 +902,7 @@ type BrowseService struct {
 	Name        string `json:"Name,omitzero"`
 	Passing     int    `json:"Passing,omitzero"`
 
-	// Primaries Non-critical instances that a database check has tagged primary. Missing when empty.
+	// Primaries Non-critical instances that a database check has tagged primary. Those tagged multi-primary count as one. Missing when empty.
 	Primaries uint64 `json:"Primaries,omitzero"`
 
 	// Sidecars With fold-sidecars: the number of its sidecar proxies. Missing when empty.

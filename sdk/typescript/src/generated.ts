@@ -1509,7 +1509,7 @@ export interface components {
             Maintenance?: number;
             /**
              * Format: uint64
-             * Non-critical instances that a database check has tagged primary. Missing when empty.
+             * Non-critical instances that a database check has tagged primary. Those tagged multi-primary count as one. Missing when empty.
              */
             Primaries?: bigint;
             /**

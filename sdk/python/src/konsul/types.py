@@ -1363,7 +1363,7 @@ class BrowseService(TypedDict):
     Maintenance: NotRequired[int]
     """Instances in maintenance; also counted as critical."""
     Primaries: NotRequired[int]
-    """Non-critical instances that a database check has tagged primary. Missing when empty."""
+    """Non-critical instances that a database check has tagged primary. Those tagged multi-primary count as one. Missing when empty."""
     Sidecars: NotRequired[int]
     """With fold-sidecars: the number of its sidecar proxies. Missing when empty."""
 

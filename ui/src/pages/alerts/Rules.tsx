@@ -25,7 +25,7 @@ interface RuleType {
   /** The meanings of the thresholds 1 and 2, if the threshold is not a quantity. */
   levels?: string[];
   /** The namespaces in which a type that is not about services works. */
-  only?: 'default' | 'teams';
+  only?: 'default' | 'teams' | 'any';
 }
 
 const TYPES: Record<string, RuleType> = {
@@ -36,6 +36,13 @@ const TYPES: Record<string, RuleType> = {
     unit: ' failures in 10 min',
   },
   'multiple-primaries': { fires: 'The number of database primaries. Default: 2.' },
+  'no-primary': { fires: 'Fires if no database instance accepts writes. Only 1 is valid.' },
+  vanished: { fires: 'Seconds for which an instance was registered. Default: 60.', unit: ' s' },
+  'stale-results': {
+    fires: 'Nodes of one source that has stopped. Default: 1.',
+    unit: ' node(s)',
+    only: 'any',
+  },
   'replica-lag': { fires: 'Replicas that are not passing. Default: 1.', unit: ' replica(s)' },
   anomaly: { fires: '1 for all anomalies, 2 for critical ones.', levels: ['All', 'Critical only'] },
   remediation: {
@@ -63,7 +70,9 @@ const RULE: ObjectKind<Rule> = {
   fields({ Type, Service }) {
     const type = TYPES[String(Type)];
     const here = currentNs() === DEFAULT_NS ? 'default' : 'teams';
-    const options = Object.keys(TYPES).filter((name) => (TYPES[name]!.only ?? here) === here);
+    const options = Object.keys(TYPES).filter((name) =>
+      [here, 'any'].includes(TYPES[name]!.only ?? here),
+    );
     return [
       { name: 'Type', label: 'Type', options },
       {
