@@ -328,6 +328,12 @@ class Evaluator final : public api::Job {
     }
     if (!found.ok()) return;
     for (const timeline::Change& cause : absl::MakeSpan(found->causes).subspan(0, kCausesSent)) {
+      // Its details belong to another team.
+      if (cause.is_foreign) {
+        alert.causes.push_back(
+            absl::StrCat("the dependency ", cause.service, " (", cause.why, ")"));
+        continue;
+      }
       std::string& text =
           alert.causes.emplace_back(absl::StrCat(cause.summary, " (", cause.why, ")"));
       if (!cause.hint.empty()) absl::StrAppend(&text, ". ", cause.hint);

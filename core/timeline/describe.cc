@@ -14,11 +14,13 @@
 #include "core/base/escape.h"
 #include "core/base/status.h"
 #include "core/catalog/instances.h"
+#include "core/catalog/roles.h"
 #include "core/mesh/config/entry.h"
 #include "core/record/json_reader.h"
 #include "core/record/json_view.h"
 #include "core/record/text.h"
 #include "core/state/keys.h"
+#include "core/state/rows.h"
 
 namespace konsul::timeline {
 namespace {
@@ -77,6 +79,37 @@ boost::json::value JsonOf(const catalog::Service& service) {
   return record::ParseJson(json.Take()).value_or(nullptr);
 }
 
+bool IsPrimary(absl::string_view role) {
+  return role == catalog::kPrimaryTag || role == catalog::kMultiPrimaryTag;
+}
+
+void DescribeUpdate(catalog::Service before, const catalog::Service& after, bool has_roles,
+                    Change& out) {
+  const std::string who = absl::StrCat(after.id, " on ", after.node);
+  const absl::string_view from = catalog::RoleIn(before.tags), to = catalog::RoleIn(after.tags);
+  const bool is_hold =
+      before.meta.contains(catalog::kHoldMeta) != after.meta.contains(catalog::kHoldMeta);
+  before.tags = after.tags;
+  out.only_tags = state::SameRow(std::move(before), after);
+  const bool follows_role = has_roles && out.only_tags && from != to;
+  out.object = out.instance = after.Key();
+  if (follows_role && IsPrimary(from) != IsPrimary(to)) {
+    out.kind = "health";
+    out.summary = who + (IsPrimary(to) ? " became a primary" : " is no longer a working primary");
+    out.object = "primary " + state::ServiceNameKey(after.name);
+    out.effect = IsPrimary(to) ? Change::Effect::kRecovers : Change::Effect::kFails;
+    out.weight = IsPrimary(to) ? 0 : 0.4;
+    out.of_primary = true;
+    out.only_tags = false;
+    return;
+  }
+  out.kind = "update";
+  out.summary = who + " was updated";
+  if (follows_role || is_hold) return;
+  out.hint = "Register its previous definition again";
+  out.weight = 0.6;
+}
+
 }  // namespace
 
 std::string FormatTime(Duration time) {
@@ -122,6 +155,7 @@ Change Describer::OfHealth(const catalog::HealthChange& row) const {
   if (absl::string_view run = row.check; absl::ConsumePrefix(&run, remedy::kHoldCheck)) {
     out.undo = absl::StrCat("konsulctl remediation cancel", flags_, " ",
                             ShellWord(run.substr(0, run.find('.'))));
+    out.weight = 0;
     return out;
   }
   out.undo = "konsulctl maint -disable";
@@ -184,19 +218,16 @@ absl::StatusOr<Change> Describer::OfEntry(const Revision& revision) const {
       .affects_callers = true};
 }
 
-absl::StatusOr<Change> Describer::OfService(const Revision& revision,
-                                            const catalog::Service& after) {
+absl::StatusOr<Change> Describer::OfService(const Revision& revision, const catalog::Service& after,
+                                            bool has_roles) {
   Change out{.index = revision.index, .time = revision.time};
+  catalog::Service before;
   if (!revision.before.empty()) {
-    KONSUL_ASSIGN_OR_RETURN(const auto before, record::Decode<catalog::Service>(revision.before));
+    KONSUL_ASSIGN_OR_RETURN(before, record::Decode<catalog::Service>(revision.before));
     out.detail = Difference(JsonOf(before), JsonOf(after));
   }
   if (revision.version.empty()) {
-    out.kind = "update";
-    out.summary = absl::StrCat(after.id, " on ", after.node, " was updated");
-    out.hint = "Register its previous definition again";
-    out.object = out.instance = after.Key();
-    out.weight = 0.6;
+    DescribeUpdate(before, after, has_roles, out);
     return out;
   }
   out.kind = "deployment";

@@ -26,7 +26,9 @@ class Describer {
   Change OfKey(absl::string_view key, uint64_t index, const char* verb,
                absl::string_view prefix) const;
   absl::StatusOr<Change> OfEntry(const Revision& revision) const;
-  static absl::StatusOr<Change> OfService(const Revision& revision, const catalog::Service& after);
+  // `has_roles`: a database check sets the instance's role tags.
+  static absl::StatusOr<Change> OfService(const Revision& revision, const catalog::Service& after,
+                                          bool has_roles);
 
  private:
   std::string namespace_flag_, flags_;

@@ -11,7 +11,9 @@
 #include "core/api/segments.h"
 #include "core/base/status.h"
 #include "core/catalog/dependencies.h"
+#include "core/catalog/instances.h"
 #include "core/catalog/reader.h"
+#include "core/catalog/roles.h"
 #include "core/event/recipients.h"
 #include "core/kv/history/reader.h"
 #include "core/mesh/config/entry.h"
@@ -26,6 +28,8 @@
 #include "core/tenancy/tenant/namespace.h"
 #include "core/timeline/causes.h"
 #include "core/timeline/describe.h"
+#include "core/timeline/foreign.h"
+#include "core/timeline/reactions.h"
 
 namespace konsul::timeline {
 namespace {
@@ -48,6 +52,36 @@ class Collector {
         out_{state::ServiceNameKey(question.service)} {}
 
   absl::StatusOr<Timeline> Run() {
+    KONSUL_RETURN_IF_ERROR(Collect());
+    // Import appends to the list.
+    for (size_t i = 0; i < foreign_.size() && Fits(i < kForeignMax); ++i)
+      KONSUL_RETURN_IF_ERROR(Import(Foreign(foreign_[i])));
+    const std::vector<Change*> all = InLogOrder();
+    std::vector<const Change*> ordered(all.begin(), all.end());
+    for (const auto& [name, member] : members_) {
+      if (member.distance > 0 && member.IsDown()) out_.failing.push_back(name);
+    }
+    if (!IsWhole()) {
+      out_.instances = members_[out_.service].instances;
+      out_.healthy = members_[out_.service].healthy;
+      KONSUL_RETURN_IF_ERROR(RankCauses(tables_, ordered, members_, question_.at, now_, out_));
+    }
+    if (!question_.kind.empty())
+      std::erase_if(ordered, [&](const Change* change) { return change->kind != question_.kind; });
+    const size_t omitted = ordered.size() - std::min(ordered.size(), question_.limit);
+    out_.truncated |= omitted > 0;
+    for (size_t i = omitted; i < ordered.size(); ++i) out_.changes.push_back(*ordered[i]);
+    for (auto* list : {&out_.changes, &out_.causes}) {
+      for (Change& change : *list) change.shown_time = FormatTime(change.time);
+    }
+    for (const auto& [prefix, service] : prefixes_) out_.prefixes.push_back(prefix);
+    while (!changes_.empty() && tables_.Work(32).ok()) changes_.pop_back();
+    return std::move(out_);
+  }
+
+ private:
+  // Finds the members and changes of this namespace.
+  absl::Status Collect() {
     if (IsWhole()) {
       prefixes_[""] = "";
     } else {
@@ -64,26 +98,52 @@ class Collector {
       room_ = kPerSourceMax;
       KONSUL_RETURN_IF_ERROR((this->*add)());
     }
-    std::vector<const Change*> ordered;
-    ordered.reserve(changes_.size());
-    for (const Change& change : changes_) ordered.push_back(&change);
-    std::ranges::stable_sort(ordered, {}, &Change::index);
-    if (!IsWhole())
-      KONSUL_RETURN_IF_ERROR(RankCauses(tables_, ordered, members_, question_.at, now_, out_));
-    if (!question_.kind.empty())
-      std::erase_if(ordered, [&](const Change* change) { return change->kind != question_.kind; });
-    const size_t omitted = ordered.size() - std::min(ordered.size(), question_.limit);
-    out_.truncated |= omitted > 0;
-    for (size_t i = omitted; i < ordered.size(); ++i) out_.changes.push_back(*ordered[i]);
-    for (auto* list : {&out_.changes, &out_.causes}) {
-      for (Change& change : *list) change.shown_time = FormatTime(change.time);
-    }
-    for (const auto& [prefix, service] : prefixes_) out_.prefixes.push_back(prefix);
-    while (!changes_.empty() && tables_.Work(32).ok()) changes_.pop_back();
-    return std::move(out_);
+    return MarkReactions(tables_, InLogOrder());
   }
 
- private:
+  std::vector<Change*> InLogOrder() {
+    std::vector<Change*> ordered;
+    ordered.reserve(changes_.size());
+    for (Change& change : changes_) ordered.push_back(&change);
+    std::ranges::stable_sort(ordered, {}, &Change::index);
+    return ordered;
+  }
+
+  // Adds a dependency in another namespace with its own ones, as far as the caller may read them.
+  absl::Status Import(const Foreign& foreign) {
+    const std::string& space = foreign.space->name_space;
+    if (space == node_.name_space || members_.contains(space + "/" + foreign.service))
+      return absl::OkStatus();
+    const std::optional<api::Caller> caller = CallerIn(*foreign.space, caller_);
+    const bool is_visible = caller && caller->Sees(Resource::kService, foreign.service);
+    caller_.filtered |= !is_visible;
+    if (!is_visible) return absl::OkStatus();
+    const api::FrozenTables tables(node_.long_reads, foreign.space->store);
+    const Question question = {foreign.service, question_.since};
+    Collector other(*foreign.space, tables, *caller, question);
+    KONSUL_RETURN_IF_ERROR(other.Collect());
+    std::set<std::string> added;
+    for (auto& [name, member] : other.members_) {
+      const std::string qualified = absl::StrCat(space, "/", name);
+      if (members_.contains(qualified) || !Fits(members_.size() < kServicesMax)) continue;
+      member.distance += foreign.distance;
+      members_[qualified] = Qualified(space, std::move(member));
+      out_.dependencies.push_back(qualified);
+      added.insert(name);
+    }
+    for (; !other.changes_.empty() && tables_.Work(64).ok(); other.changes_.pop_front()) {
+      if (added.contains(other.changes_.front().service))
+        changes_.push_back(Qualified(space, std::move(other.changes_.front())));
+    }
+    for (Foreign& further : other.foreign_) {
+      further.distance += foreign.distance;
+      foreign_.push_back(std::move(further));
+    }
+    out_.truncated |= other.out_.truncated;
+    caller_.filtered |= caller->filtered;
+    return tables.status();
+  }
+
   bool IsWhole() const { return question_.service.empty(); }
   bool Fits(bool fits) {
     out_.truncated |= !fits;
@@ -101,9 +161,17 @@ class Collector {
 
   void Depend(absl::string_view spelled, size_t distance) {
     const std::string name = state::ServiceNameKey(absl::StripAsciiWhitespace(spelled));
-    if (name.empty() || name.size() >= state::TableStore::kMaxKeySize || members_.contains(name) ||
-        !caller_.Sees(Resource::kService, name) || !Fits(members_.size() < kServicesMax))
+    if (name.empty() || name.size() >= state::TableStore::kMaxKeySize || members_.contains(name))
       return;
+    std::optional<Foreign> foreign = FindForeign(node_, name);
+    if (foreign && !tables_.Get(Table::kServiceChanges, name)) {
+      if (foreign->space->name_space == node_.name_space) return Depend(foreign->service, distance);
+      foreign->distance = distance;
+      if (Fits(named_.size() < kServicesMax) && named_.insert(name).second)
+        foreign_.push_back(*std::move(foreign));
+      return;
+    }
+    if (!caller_.Sees(Resource::kService, name) || !Fits(members_.size() < kServicesMax)) return;
     members_[name].distance = distance;
     out_.dependencies.push_back(name);
   }
@@ -124,16 +192,23 @@ class Collector {
     return status;
   }
 
-  absl::Status Count(const catalog::Service& instance) {
-    ++out_.instances;
+  absl::Status Count(const catalog::Service& instance, Member& member) {
+    bool is_healthy = true, has_roles = false;
     for (const std::string& owner : {instance.id, std::string()}) {
       KONSUL_ASSIGN_OR_RETURN(const auto checks,
                               catalog::ListChecks(tables_, instance.node, owner));
       for (const catalog::Check& check : checks) {
-        if (check.status == catalog::kCritical) return absl::OkStatus();
+        is_healthy &= check.status != catalog::kCritical;
+        has_roles |= catalog::HasRoles(check.type);
       }
     }
-    ++out_.healthy;
+    ++member.instances;
+    member.healthy += is_healthy ? 1 : 0;
+    if (has_roles) with_roles_.insert(state::ServiceNameKey(instance.name));
+    const absl::string_view role = has_roles ? catalog::RoleIn(instance.tags) : "";
+    if (role.empty() || role == catalog::kReplicaTag) return absl::OkStatus();
+    const bool works = is_healthy && role != catalog::kFailedPrimaryTag;
+    (works ? member.has_primary : member.has_failed_primary) = true;
     return absl::OkStatus();
   }
 
@@ -156,7 +231,7 @@ class Collector {
       for (const auto each :
            absl::StrSplit(instance.meta[kPrefixesMeta], ',', absl::SkipWhitespace()))
         own(each);
-      return member.distance == 0 ? Count(instance) : absl::OkStatus();
+      return Count(instance, member);
     }));
     if (!has_prefixes) {
       for (const std::string& each : DefaultPrefixes(registered)) own(each);
@@ -166,9 +241,10 @@ class Collector {
       for (const record::JsonView upstream : record::JsonView(proxy).Option("Upstreams").List()) {
         const std::string& here = node_.options.datacenter;
         const std::string target = upstream.Option("DestinationName").Text();
+        const std::string space = upstream.Option("DestinationNamespace").Text();
         if (upstream.Option("DestinationType").Text("service") == "service" &&
             upstream.Option("Datacenter").Text(here) == here && target != "*")
-          Depend(target, member.distance + 1);
+          Depend(space.empty() ? target : absl::StrCat(space, "/", target), member.distance + 1);
       }
       return absl::OkStatus();
     });
@@ -302,8 +378,10 @@ class Collector {
               !caller_.Sees(Resource::kService, after.name) ||
               (api::IsRestricted(caller_) && !tables_.Get(Table::kServices, after.Key())))
             return true;
-          KONSUL_ASSIGN_OR_RETURN(Change change, Describer::OfService(revision, after));
-          return Add(std::move(change), state::ServiceNameKey(after.name));
+          const std::string name = state::ServiceNameKey(after.name);
+          KONSUL_ASSIGN_OR_RETURN(
+              Change change, Describer::OfService(revision, after, with_roles_.contains(name)));
+          return Add(std::move(change), name);
         });
   }
 
@@ -475,6 +553,9 @@ class Collector {
   uint64_t old_index_ = 0;  // of a change before `since_`
   Timeline out_;
   Members members_;
+  std::set<std::string> with_roles_;  // the members that have a database check
+  std::vector<Foreign> foreign_;
+  std::set<std::string> named_;                               // how the instances spell these
   std::map<std::string, std::string, std::less<>> prefixes_;  // with their services
   // By member and node: the index at which its last instance there was deregistered.
   std::map<std::pair<std::string, std::string>, uint64_t> left_;

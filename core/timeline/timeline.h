@@ -34,6 +34,10 @@ struct Change {
   std::string instance = {};  // state::ServiceKey, without an ID for a node; empty: of all
   double weight = 0;          // how likely such a change breaks a service, up to 1
   bool affects_callers = false;
+  bool only_tags = false;   // an update of nothing else
+  bool of_primary = false;  // a database has gained or lost its primary
+  bool is_foreign = false;  // it is in another namespace
+  uint64_t run = 0;         // the remediation run that has written it
   enum class Effect : uint8_t {
     kNone,
     kArrives,
@@ -77,6 +81,8 @@ struct Timeline {
   Failure failure = {};
   std::vector<Change> causes = {}, changes = {};
   bool truncated = false;
+  // The dependencies that are down now, in name order. Not part of the response.
+  std::vector<std::string> failing = {};
 
   static constexpr auto Fields() {
     using record::Field;

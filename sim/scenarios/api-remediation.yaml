@@ -165,6 +165,11 @@ spec:
     as $(root)
     PUT /v1/kv/api/new other
     within 5s PUT $(r)/approve/$(run)
+      < 403 somebody else
+    token approver service "api" { policy = "write" }
+    as $(approver)
+    PUT $(r)/approve/$(run)
+    as $(root)
     ends failed | api/new has changed again
     GET /v1/kv/api/1
       < 404

@@ -96,7 +96,9 @@ class Remediation(AclTest):
         self.cli(start)
         self.cli(f"remediation cancel {self.last_run('waiting')}")
         self.cli(preview())
-        self.cli(f"remediation approve {self.last_run('waiting')}")
+        approve = "remediation", "approve", str(self.last_run("waiting"))
+        self.assertIn("somebody else must approve", self.root.ctl(*approve).stderr)
+        self.succeeds(self.client(self.node, service={"web": "write"}), *approve)
         run = self.last_run("succeeded")
         self.assertEqual(log.read_text(), f"web's 1 {run}\n")
 

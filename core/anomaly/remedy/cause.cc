@@ -4,6 +4,8 @@
 #include <map>
 #include <set>
 
+#include "absl/strings/str_join.h"
+#include "absl/strings/strip.h"
 #include "core/anomaly/timing.h"
 #include "core/kv/history/reader.h"
 #include "core/mesh/config/entry.h"
@@ -208,6 +210,38 @@ absl::StatusOr<std::optional<anomaly::Anomaly>> AnomalyOf(const state::ReadTxn& 
   return last;
 }
 
+absl::StatusOr<std::string> WhyUseless(const api::Node& node, const api::FrozenTables& tables,
+                                       const std::string& service) {
+  KONSUL_ASSIGN_OR_RETURN(const timeline::Timeline found,
+                          timeline::Read(node, tables, {}, {service, timeline::kCauseAgeMax, 0}));
+  // The run's readers may not be allowed to read which one.
+  return found.failing.empty() ? "" : "a dependency is failing; see konsulctl timeline";
+}
+
+absl::StatusOr<std::string> DescribeRecovery(const api::Node& node, const api::FrozenTables& tables,
+                                             const Run& run) {
+  KONSUL_ASSIGN_OR_RETURN(
+      const timeline::Timeline found,
+      timeline::Read(node, tables, {}, {run.service, timeline::kCauseAgeMax, timeline::kShownMax}));
+  std::string other;
+  std::vector<std::string> undo;
+  for (const Change& each : found.changes) {
+    if (each.index < run.id) continue;
+    const bool is_own = each.service == run.service;
+    if (each.run == run.id) undo.push_back(each.undo);
+    if (each.effect == Change::Effect::kRecovers && !is_own) other = "a dependency recovered";
+    const bool is_change = each.weight > 0 && each.effect == Change::Effect::kNone;
+    if (is_change && each.kind != "leader" && other.empty()) other = "something else changed";
+  }
+  const std::string doubt =
+      other.empty() ? "" : absl::StrCat("the recovery may have had another cause: ", other, ". ");
+  if (undo.empty()) return std::string(absl::StripSuffix(doubt, ". "));
+  const std::string offer = absl::StrCat(
+      doubt, other.empty() ? "If the failure ended by itself, undo" : "Undo", " the rollback with");
+  const std::string full = absl::StrCat(offer, ": ", absl::StrJoin(undo, " && "));
+  return full.size() <= kMessageMax ? full : offer + " the commands in konsulctl timeline";
+}
+
 absl::StatusOr<std::string> FindSuspect(const api::Node& node, const api::FrozenTables& tables,
                                         const alert::Alert* alert) {
   KONSUL_ASSIGN_OR_RETURN(const auto anomaly, AnomalyOf(tables, alert));
@@ -252,9 +286,15 @@ absl::Status ChooseChange(const api::Node& node, const api::FrozenTables& tables
   run.base = cause.index - 1;
   if (cause.kind == "kv") KONSUL_RETURN_IF_ERROR(chooser.AddBatch(cause));
   if (cause.kind != "kv") run.entry = cause.object.substr(0, cause.object.find('/'));
+  // The timeline names all keys of a script, which need not be those of the run.
+  const auto alone = std::ranges::find_if(changes, [&](const Change& each) {
+    return each.index == cause.index && each.object == cause.object;
+  });
+  const bool is_one_of_script =
+      alone != changes.end() && cause.summary.starts_with(alone->summary + ",");
   run.cause =
-      absl::StrCat(cause.summary, run.base + 1 < run.change ? ", just after other keys (" : " (",
-                   cause.why, ")");
+      absl::StrCat(is_one_of_script ? alone->summary : cause.summary,
+                   run.base + 1 < run.change ? ", just after other keys (" : " (", cause.why, ")");
   if (failed - cause.time > within)
     return FailedPreconditionError("the change was more than " + policy.within +
                                    " before the failure");

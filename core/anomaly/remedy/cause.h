@@ -14,6 +14,13 @@ namespace konsul::remedy {
 // Sets what the run rolls back. FailedPrecondition says why that would not be safe.
 absl::Status ChooseChange(const api::Node& node, const api::FrozenTables& tables,
                           const Policy& policy, const alert::Alert* alert, Run& run);
+// Why a rollback or restart cannot help now, or nothing.
+absl::StatusOr<std::string> WhyUseless(const api::Node& node, const api::FrozenTables& tables,
+                                       const std::string& service);
+// For a run whose service has recovered: what else may have caused that, and how to undo the run's
+// rollback. Empty if there is nothing to say.
+absl::StatusOr<std::string> DescribeRecovery(const api::Node& node, const api::FrozenTables& tables,
+                                             const Run& run);
 // The state::ServiceKey of the slowest instance, or of the one that flaps; otherwise empty.
 absl::StatusOr<std::string> FindSuspect(const api::Node& node, const api::FrozenTables& tables,
                                         const alert::Alert* alert);

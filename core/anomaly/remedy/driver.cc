@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/anomaly/remedy/actions.h"
+#include "core/anomaly/remedy/cause.h"
 #include "core/anomaly/remedy/plan.h"
 #include "core/anomaly/remedy/verdict.h"
 #include "core/anomaly/timing.h"
@@ -69,7 +70,7 @@ class Driver {
     if (absl::IsPermissionDenied(caller.status()))
       return Record(0, kFailed, caller.status().message());
     KONSUL_ASSIGN_OR_RETURN(caller_, caller);
-    if (last().status == kDone && last().step == run_.steps.size()) return Record(0, kSucceeded);
+    if (last().status == kDone && last().step == run_.steps.size()) return Finish();
     KONSUL_ASSIGN_OR_RETURN(const std::string why, WhyStop());
     if (!why.empty()) return Record(0, kStopped, why);
     if (last().step == 0 || last().status == kDone) return BeginStep();
@@ -91,6 +92,26 @@ class Driver {
     return Record(last().step, kFailed,
                   last().status == kClaimed ? "the agent reported no result"
                                             : "no agent took it; see restart_commands");
+  }
+
+  // Without a final `verify`, a repair still has to work, but is not undone.
+  absl::Status Finish() {
+    if (!HasRun(kRollback) && !HasRun(kRestart)) return Record(0, kSucceeded);
+    if (run_.steps.back().action != kVerify) {
+      KONSUL_ASSIGN_OR_RETURN(const Verdict verdict, Assess(node_, run_));
+      if (!verdict.is_healthy) return AwaitRecovery();
+    }
+    std::optional<api::FrozenTables> tables(std::in_place, node_.long_reads, node_.store);
+    KONSUL_ASSIGN_OR_RETURN(const std::string message, DescribeRecovery(node_, *tables, run_));
+    tables.reset();
+    return Record(0, kSucceeded, message);
+  }
+
+  absl::Status AwaitRecovery() {
+    KONSUL_ASSIGN_OR_RETURN(const std::string why, WhyHalted(*node_.store.Read(), run_));
+    if (!why.empty()) return Record(0, kStopped, why);
+    if (elapsed() < Step{kVerify}.Time()) return absl::OkStatus();
+    return Record(0, kFailed, "its steps are done, but the service has not recovered");
   }
 
   absl::Status BeginStep() {
@@ -123,6 +144,9 @@ class Driver {
                               : last().status == kStarted && run_.current()->action == kRestart;
     if (why.empty() && (takes || std::ranges::any_of(begun, &Step::Holds))) {
       KONSUL_ASSIGN_OR_RETURN(why, WhyUnsafe(tables, run_));
+    }
+    if (why.empty() && begins && run_.steps[last().step].Repairs()) {
+      KONSUL_ASSIGN_OR_RETURN(why, WhyUseless(node_, tables, run_.service));
     }
     KONSUL_RETURN_IF_ERROR(tables.status());
     const bool acts = begins ? run_.steps[last().step].Acts() : takes || last().status == kFailed;

@@ -212,6 +212,19 @@ Answer ReportRestart(Call& call) {
                                WallTimeOf(call.node)});
 }
 
+// Each login of a user has another token.
+absl::Status RefuseOwnApproval(const Call& call, const Run& run) {
+  const api::Identity* const approver = call.caller.identity.get();
+  if (approver == nullptr) return absl::OkStatus();
+  KONSUL_ASSIGN_OR_RETURN(const auto starter,
+                          state::FindRow<acl::Token>(*call.node.store.Read(), run.token));
+  const bool is_same_user = starter && !starter->user.empty() && starter->user == approver->user;
+  if (approver->accessor != run.token && !is_same_user) return absl::OkStatus();
+  return absl::PermissionDeniedError(
+      absl::StrCat("Permission denied: run ", run.id,
+                   " acts with your token, so somebody else must approve it"));
+}
+
 template <bool kApproves>
 Answer Decide(Call& call) {
   while (true) {  // a run has few events
@@ -220,6 +233,7 @@ Answer Decide(Call& call) {
       return absl::FailedPreconditionError(
           absl::StrCat("Run ", run.id, kApproves ? " awaits no approval" : " has ended",
                        "; its status is ", run.status));
+    if (kApproves) KONSUL_RETURN_IF_ERROR(RefuseOwnApproval(call, run));
     const Event event = kApproves ? Event{run.events.back().step, kDone, "approved" + ByWhom(call)}
                                   : Event{0, kStopped, "cancelled" + ByWhom(call)};
     KONSUL_ASSIGN_OR_RETURN(

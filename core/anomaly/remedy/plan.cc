@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "absl/strings/ascii.h"
 #include "core/anomaly/prometheus.h"
 #include "core/anomaly/remedy/actions.h"
 #include "core/anomaly/remedy/cause.h"
@@ -10,6 +11,7 @@
 #include "core/api/optional.h"
 #include "core/browse/summaries.h"
 #include "core/catalog/reader.h"
+#include "core/kv/secrets.h"
 #include "core/state/keys.h"
 
 namespace konsul::remedy {
@@ -58,6 +60,25 @@ absl::Status ChooseInstances(const api::Node& node, const api::FrozenTables& tab
   return why.empty() ? absl::OkStatus() : FailedPreconditionError(why);
 }
 
+// Its old value may have been revoked.
+bool IsSecret(const kv::SecretPrefixes& secrets, const std::string& key) {
+  constexpr const char* kWords[] = {"passw", "secret", "token", "credential"};
+  const std::string name = absl::AsciiStrToLower(key.substr(key.rfind('/') + 1));
+  return secrets.Hides(key) ||
+         std::ranges::any_of(kWords, [&](const char* word) { return name.contains(word); });
+}
+
+// Adds an approval before the rollback of a secret, unless the policy has one there.
+absl::Status RequireApproval(const state::ReadTxn& tables, Run& run) {
+  KONSUL_ASSIGN_OR_RETURN(const kv::SecretPrefixes secrets, kv::SecretPrefixes::Read(tables));
+  const auto rollback = std::ranges::find(run.steps, kRollback, &Step::action);
+  if (std::ranges::find(run.steps, kApproval, &Step::action) > rollback &&
+      std::ranges::any_of(run.keys, [&](const auto& key) { return IsSecret(secrets, key); })) {
+    run.steps.insert(rollback, {kApproval});
+  }
+  return absl::OkStatus();
+}
+
 struct Failures {
   int64_t all = 0, failing = 0;  // services
   int64_t Excess() const { return failing - (all - failing); }
@@ -104,6 +125,10 @@ absl::Status Plan(const api::Node& node, const api::Caller& caller, const Policy
     run.healthy += each.healthy ? 1 : 0;
     return true;
   });
+  if (std::ranges::any_of(run.steps, &Step::Repairs)) {
+    KONSUL_ASSIGN_OR_RETURN(const std::string why, WhyUseless(node, tables, run.service));
+    if (!why.empty()) return FailedPreconditionError(why);
+  }
   if (std::ranges::any_of(run.steps, &Step::NeedsInstances))
     status.Update(ChooseInstances(node, tables, policy, alert, run));
   for (const Step& step : policy.steps) {
@@ -112,6 +137,8 @@ absl::Status Plan(const api::Node& node, const api::Caller& caller, const Policy
     if (step.action != kRollback) continue;
     status.Update(ChooseChange(node, tables, policy, alert, run));
     if (status.ok()) status = RollBack(node, caller, run, false, /*writes=*/false);
+    // A person has confirmed the preview of a manual run.
+    if (status.ok() && alert != nullptr) status = RequireApproval(tables, run);
   }
   KONSUL_RETURN_IF_ERROR(tables.status());
   return absl::IsNotFound(status) || absl::IsInvalidArgument(status) ||

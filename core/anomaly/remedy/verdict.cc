@@ -9,6 +9,9 @@
 namespace konsul::remedy {
 namespace {
 
+// An instance that has been critical for so long before a run is not part of its incident.
+constexpr Duration kChronic = 1h;
+
 // An anomaly ends only several samples after the recovery, so this looks at the samples.
 absl::Status AssessSamples(const state::ReadTxn& tables, const anomaly::Anomaly& open,
                            Duration acted, Verdict& out) {
@@ -46,7 +49,7 @@ absl::StatusOr<Verdict> Assess(const api::Node& node, const Run& run) {
   const bool holds = std::ranges::any_of(begun, &Step::Holds);
   const ptrdiff_t restarted = std::ranges::count(begun, kRestart, &Step::action);
   ptrdiff_t back = 0, passing = 0;
-  uint64_t all = 0, healthy = 0;
+  uint64_t all = 0, healthy = 0, affected = 0;  // the last are still critical
   Duration acted{}, changed{};
   for (const Event& each : run.events) {
     if (each.step == 0 || run.steps[each.step - 1].Acts()) acted = each.time;
@@ -59,14 +62,17 @@ absl::StatusOr<Verdict> Assess(const api::Node& node, const Run& run) {
     healthy += each.healthy ? 1 : 0;
     back += target < restarted && each.healthy ? 1 : 0;
     passing += is_target && each.passing ? 1 : 0;
-    if (!is_target || !holds) changed = std::max(changed, each.changed);
+    if (is_target && holds) return true;
+    changed = std::max(changed, each.changed);
+    const bool is_chronic = each.changed < run.events.front().time - kChronic;
+    affected += each.healthy || each.excused || is_chronic ? 0 : 1;
     return true;
   }));
   KONSUL_ASSIGN_OR_RETURN(auto alert, state::FindRow<alert::Alert>(tables, run.trigger));
   if (alert && !alert->fires()) alert.reset();
   KONSUL_ASSIGN_OR_RETURN(const auto anomaly, AnomalyOf(tables, alert ? &*alert : nullptr));
   const bool flaps = alert && alert::TypeNamed(alert->type) == alert::Type::kFlapping;
-  Verdict out{"", healthy > run.healthy, back == restarted,
+  Verdict out{"", affected == 0 && healthy > 0, healthy > run.healthy, back == restarted,
               alert && !anomaly && !flaps && passing == std::ssize(run.instances)};
   // Without an alert to judge by, a manual run must improve a failing service.
   const uint64_t needed = std::min(all, run.healthy + (run.policy.empty() ? 1 : 0));
@@ -74,6 +80,8 @@ absl::StatusOr<Verdict> Assess(const api::Node& node, const Run& run) {
     out.problem = absl::StrCat(healthy, " of ", all, " instances are healthy");
   } else if (!out.restarts_healthy) {
     out.problem = "a restarted instance is missing or not healthy";
+  } else if (affected > 0) {
+    out.problem = absl::StrCat(healthy, " of ", all, " instances are healthy");
   } else if (anomaly) {
     KONSUL_RETURN_IF_ERROR(AssessSamples(tables, *anomaly, acted, out));
   } else if (flaps) {

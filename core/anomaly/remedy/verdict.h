@@ -11,6 +11,7 @@ namespace konsul::remedy {
 
 struct Verdict {
   std::string problem;               // empty: the service has recovered
+  bool is_healthy = false;           // every instance that the incident has affected
   bool may_have_helped = false;      // so a rollback must stay
   bool restarts_healthy = true;      // the instances that were restarted so far
   bool instances_recovered = false;  // they were chosen for their checks, which all pass now

@@ -38,6 +38,7 @@ struct Step {
   static constexpr bool kReadInLists = true;
   bool Holds() const { return action == kMaintenance || action == kWeight; }
   bool NeedsInstances() const { return Holds() || action == kRestart; }
+  bool Repairs() const { return action == kRollback || action == kRestart; }
   bool Acts() const { return action != kApproval && action != kVerify; }
   bool Changes() const { return Acts() && action != kCall; }
   Duration Time() const;
