@@ -5825,7 +5825,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Timeline'}
-              examples: {timelineRead: {value: {"Service":"web","Instances":0,"Healthy":0,"Dependencies":[],"Prefixes":["config/web/","service/web/","web/"],"Failure":{"Index":26,"Time":"2017-08-08T02:55:10Z","Summary":"web on w1 was deregistered","Detail":"","Ongoing":true},"Causes":[{"Index":26,"Time":"2017-08-08T02:55:10Z","Kind":"registration","Service":"web","Summary":"web on w1 was deregistered","Detail":"","Undo":"","Hint":"","Why":"under 1s before the failure"},{"Index":15,"Time":"","Kind":"event","Service":"web","Summary":"event deploy was fired","Detail":"","Undo":"","Hint":"","Why":"some time before the failure"}],"Changes":[{"Index":26,"Time":"2017-08-08T02:55:10Z","Kind":"registration","Service":"web","Summary":"web on w1 was deregistered","Detail":"","Undo":"","Hint":""}],"Truncated":true}}}
+              examples: {timelineRead: {value: {"Service":"web","Instances":0,"Healthy":0,"Dependencies":[],"Prefixes":["config/web/","service/web/","web/"],"Failure":{"Index":26,"Time":"2017-08-08T02:55:10Z","Summary":"web on w1 was deregistered","Detail":"","Ongoing":true},"Causes":[{"Index":26,"Time":"2017-08-08T02:55:10Z","Kind":"registration","Service":"web","Summary":"web on w1 was deregistered","Detail":"","Undo":"","Hint":"","Why":"under 1s before the failure"}],"Changes":[{"Index":26,"Time":"2017-08-08T02:55:10Z","Kind":"registration","Service":"web","Summary":"web on w1 was deregistered","Detail":"","Undo":"","Hint":""}],"Truncated":true}}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
         default: {$ref: '#/components/responses/Error'}
@@ -5891,7 +5891,7 @@ paths:
 
   /v1/alert/retire/{service}:
     parameters:
-      - {name: service, in: path, required: true, description: The name of the service., schema: {type: string}, example: billing}
+      - {name: service, in: path, required: true, description: The name of the service., schema: {type: string}, example: web}
     put:
       tags: [alert]
       operationId: alertRetire
@@ -5906,18 +5906,20 @@ paths:
           content:
             application/json:
               schema: {type: boolean}
+              examples: {alertRetire: {value: true}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '404':
           description: No such service has vanished.
           content:
             text/plain:
               schema: {type: string}
-              examples: {alertRetire: {value: 'No service "billing" has vanished from this namespace'}}
+              examples: {alertRetireUnknown: {value: 'No service "billing" has vanished from this namespace'}}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
         default: {$ref: '#/components/responses/Error'}
       x-tried:
-        - {step: 4003, name: alertRetire, target: '/v1/alert/retire/billing', status: 404}
+        - {step: 4003, name: alertRetireUnknown, target: '/v1/alert/retire/billing', status: 404}
+        - {step: 4600, name: alertRetire, target: '/v1/alert/retire/web', status: 200}
 
   /v1/alert/rules:
     get:

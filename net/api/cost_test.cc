@@ -49,6 +49,7 @@ const std::map<std::string, std::string> kExempt = {
     {"reads only the series, runs and instances of one service, or its timeline",
      "anomalyHistory capacityRead remediationRunRead remediationPreview remediationStart "
      "remediationApprove remediationCancel remediationRestartReport"},
+    {"reads only the alerts and the health history, which are bounded", "alertRetire"},
     {"reads only peerings and the services that they share",
      "peeringGenerateToken peeringEstablish peeringRead"},
     {"reads only the KV history",
