@@ -96,6 +96,26 @@ class RestorationTest : public ::testing::Test {
   MachineWorld other;  // another cluster
 };
 
+TEST_F(RestorationTest, ContinuesToEndTheSessionsOfARemovedNode) {
+  for (MachineWorld* each : {&world, &other}) each->Apply(RaiseLevel{kLevelShares});
+  world.Apply(catalog::Register{.node = {.name = "n"},
+                                .checks = {{.node = "n", .id = "c", .status = "passing"}}});
+  Session(world, '1', 0, 15);
+  for (size_t i = 0; i <= session::kEndedPerCommand; ++i) Lock(world, absl::StrCat(i), '1');
+  world.Apply(session::Create{{.id = SessionId('2'), .node = "n", .checks = {"c"}}});
+  world.Apply(catalog::Deregister{.node = "n"});
+  Rows snapshot = Snapshot(world);
+  EXPECT_EQ(Restore(other, snapshot, "whole", 1000), "ok");
+  EXPECT_EQ(Contradiction(*other.store().Read()), "");
+  EXPECT_GT(other.Rows(Table::kSessionKeys), 0U);
+  other.Apply(session::Sweep());
+  EXPECT_EQ(other.Rows(Table::kSessionKeys) + other.Rows(Table::kSessions), 0U);
+  EXPECT_EQ(other.Rows(Table::kLockDelays), session::kEndedPerCommand + 1);
+
+  std::erase_if(snapshot, [](const auto& row) { return row.table == session::Remainder::kTable; });
+  EXPECT_THAT(Restore(other, snapshot, "damaged", 1000), HasSubstr("session"));
+}
+
 TEST_F(RestorationTest, ChangesWhatDiffersAtItsOwnIndexAndLeavesTheRestAlone) {
   Put(world, "same", "1");
   Put(world, "changed", "old");

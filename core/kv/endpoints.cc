@@ -207,6 +207,17 @@ Answer PutOne(Call& call) {
                 Put{call.rest, request.body, flags.value_or(0), cas, origin.time, origin.author});
 }
 
+// Deletes parts of a tree until one command can delete the rest. Returns whether any was deleted.
+absl::StatusOr<bool> ShrinkTree(const Call& call, Delete command) {
+  if (state::LevelOf(*call.node.store.Read()) < state::kLevelShares) return false;
+  command.part = true;
+  for (bool has_shrunk = false;; has_shrunk = true) {
+    command.asked = OriginOfWrite(call).time;
+    KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, api::Execute(call, command));
+    if (!outcome.success) return has_shrunk;
+  }
+}
+
 Answer DeleteSome(Call& call) {
   KONSUL_RETURN_IF_ERROR(api::CheckConflicts(call.request, {"recurse", "cas"}));
   KONSUL_ASSIGN_OR_RETURN(const auto cas, api::ParseNumber(call.request, "cas"));
@@ -215,8 +226,14 @@ Answer DeleteSome(Call& call) {
   const Origin origin = OriginOfWrite(call);
   const Delete command = {call.rest, recurse, cas, origin.time, origin.author};
   idempotency::Write write(call);
-  KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, write.Execute(command));
-  return write.Mark(api::BoolReply(call.request, outcome.success));
+  absl::StatusOr<state::Outcome> outcome = write.Execute(command);
+  while (recurse && absl::IsFailedPrecondition(outcome.status())) {
+    KONSUL_ASSIGN_OR_RETURN(const bool has_shrunk, ShrinkTree(call, command));
+    outcome = write.Execute(command);
+    if (!has_shrunk) break;
+  }
+  KONSUL_RETURN_IF_ERROR(outcome.status());
+  return write.Mark(api::BoolReply(call.request, outcome->success));
 }
 
 }  // namespace

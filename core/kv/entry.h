@@ -82,6 +82,9 @@ struct Delete {
   Condition cas = std::nullopt;   // not with `recurse`
   Duration asked = {};            // as in Put
   absl::string_view author = {};  // as in Put
+  // From kLevelShares: deletes some keys of a tree that is refused for its size. No success if the
+  // tree is small enough.
+  bool part = false;
 
   static constexpr uint8_t kCommand = 2;
   static constexpr auto kWrites = state::Writes::kListed;
@@ -91,7 +94,7 @@ struct Delete {
   static constexpr auto Fields() {
     return record::List(record::Bytes("", &Delete::key, 0), record::Field("", &Delete::recurse, 1),
                         record::Field("", &Delete::cas, 2), record::Field("", &Delete::asked, 3),
-                        record::Bytes("", &Delete::author, 4));
+                        record::Bytes("", &Delete::author, 4), record::Field("", &Delete::part, 5));
   }
   friend bool operator==(const Delete&, const Delete&) = default;
 };

@@ -1,5 +1,6 @@
 #include "core/kv/rules.h"
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
@@ -13,6 +14,7 @@
 #include "core/kv/reader.h"
 #include "core/record/codec.h"
 #include "core/state/keys.h"
+#include "core/state/level.h"
 #include "core/state/tombstones.h"
 
 namespace konsul::kv {
@@ -77,8 +79,37 @@ absl::Status DeleteLocks(Effects& effects, absl::string_view prefix) {
   }
 }
 
+// Whether deleting the tree would change more than `most` rows one by one: its keys, or only its
+// locks if it is deleted as a range.
+bool IsTooLarge(const state::ReadTxn& txn, absl::string_view prefix, bool is_range, size_t most) {
+  if (state::LevelOf(txn) < state::kLevelShares) return false;
+  size_t rows = 0;
+  if (is_range) {
+    txn.Scan(Table::kSessionKeys, "", [&](absl::string_view, absl::string_view key) {
+      rows += absl::StartsWith(key, prefix) ? 1 : 0;
+      return rows <= most;
+    });
+  } else {
+    txn.ScanPrefix(Table::kKv, prefix, [&](auto, auto) { return ++rows <= most; });
+  }
+  return rows > most;
+}
+
+OutcomeOr DeletePart(Effects& effects, absl::string_view prefix) {
+  KONSUL_ASSIGN_OR_RETURN(const bool is_range,
+                          effects.tombstones().IsRange(effects.read(), prefix, 0));
+  if (!IsTooLarge(effects.read(), prefix, is_range, kTreeRowsMax)) return Outcome::No();
+  std::vector<std::string> keys;  // a scan does not survive a write
+  effects.read().ScanPrefix(Table::kKv, prefix, [&](absl::string_view key, absl::string_view) {
+    keys.emplace_back(key);
+    return keys.size() < kTreePartKeys;
+  });
+  for (const std::string& key : keys) KONSUL_RETURN_IF_ERROR(Apply(effects, Delete{key}).status());
+  return Outcome::Done();
+}
+
 // First what says who holds them, then the keys, then their tombstones: the digest knows the order.
-OutcomeOr DeleteTree(Effects& effects, absl::string_view prefix) {
+OutcomeOr DeleteTree(Effects& effects, absl::string_view prefix, size_t rows_max) {
   const auto is_range_after = [&](size_t deleted) {
     return effects.tombstones().IsRange(effects.read(), prefix, deleted);
   };
@@ -86,6 +117,13 @@ OutcomeOr DeleteTree(Effects& effects, absl::string_view prefix) {
   bool is_range = is_large;
   if (!is_large && effects.tree_keys_deleted() > 0) {
     KONSUL_ASSIGN_OR_RETURN(is_range, is_range_after(effects.tree_keys_deleted()));
+  }
+  const size_t rows_left = rows_max - std::min(rows_max, effects.tree_keys_deleted());
+  if (IsTooLarge(effects.read(), prefix, is_large, rows_left)) {
+    return Outcome::Refused(
+        absl::StrCat("one write can delete at most ", rows_max,
+                     " keys that are locked or that history, replication or an edge node records. "
+                     "DELETE /v1/kv/PREFIX?recurse deletes a larger tree in steps"));
   }
   const auto release = [&](const std::string& held) {
     return effects.Delete(Table::kSessionKeys, held);
@@ -197,7 +235,7 @@ state::WrittenRows Delete::ListWrites() const {
 OutcomeOr Apply(Effects& effects, const Delete& del) {
   if (del.recurse) {
     if (del.cas) return Outcome::Refused("recursive deletion with a condition");
-    return DeleteTree(effects, del.key);
+    return del.part ? DeletePart(effects, del.key) : DeleteTree(effects, del.key, kTreeRowsMax);
   }
   if (const absl::Status valid = ValidateKey(del.key); !valid.ok()) {
     return Outcome::Refused(std::string(valid.message()));
@@ -232,7 +270,7 @@ OutcomeOr Apply(Effects& effects, const Op& op, size_t place) {
     case Verb::kUnlock:
       return Unlock(effects, op);
     case Verb::kDeleteTree:
-      return DeleteTree(effects, op.key);
+      return DeleteTree(effects, op.key, kTxnTreeRowsMax);
     case Verb::kDeleteCas:
       return Apply(effects, Delete{.key = op.key, .cas = op.index});
     default:

@@ -22,6 +22,10 @@ namespace konsul::kv {
 // What is said of a session that does not exist, in the words that clients match on.
 std::string InvalidSession(absl::string_view id);
 
+// The recorded or locked keys that one command deletes with trees, while other writes wait. A
+// transaction gets more, because it cannot be divided into parts.
+inline constexpr size_t kTreeRowsMax = 16'384, kTxnTreeRowsMax = 131'072, kTreePartKeys = 1024;
+
 state::OutcomeOr Apply(state::Effects& effects, const Put& put);
 state::OutcomeOr Apply(state::Effects& effects, const Delete& del);
 // As a command of its own: only kLock and kUnlock.

@@ -199,8 +199,11 @@ absl::Status NeedId(const Call& call) {
 
 Answer DestroySession(Call& call) {
   KONSUL_RETURN_IF_ERROR(NeedId(call));
-  KONSUL_RETURN_IF_ERROR(api::Execute(call, Destroy{std::string(call.rest)}).status());
-  return api::BoolReply(call.request, true);
+  while (true) {
+    KONSUL_ASSIGN_OR_RETURN(const state::Outcome all_released,
+                            api::Execute(call, Destroy{std::string(call.rest)}));
+    if (all_released.success) return api::BoolReply(call.request, true);
+  }
 }
 
 absl::StatusOr<std::vector<Session>> ReadOne(Call& call) {

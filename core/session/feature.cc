@@ -1,5 +1,6 @@
 #include "core/session/feature.h"
 
+#include "core/api/execute.h"
 #include "core/server/server.h"
 #include "core/session/expirer.h"
 
@@ -18,6 +19,10 @@ void RunExpirer(const api::TaskContext& context) {
                   context.node.store, context.watches, leader_state,
                   context.raft.clock_drift_max_ppm);
   expirer.Run();
+}
+
+absl::Status SweepRemainders(api::Node& node) {
+  return api::ExecuteAsServer(node, Sweep()).status();
 }
 
 }  // namespace konsul::session

@@ -10,12 +10,20 @@ namespace konsul::session {
 
 api::Endpoints MakeEndpoints();
 void RunExpirer(const api::TaskContext& context);
+absl::Status SweepRemainders(api::Node& node);
 
 struct Feature : api::Feature {
-  using Commands = std::tuple<Create, Destroy, Renew, Expire>;
-  using Records = std::tuple<Session>;
+  using Commands = std::tuple<Create, Destroy, Renew, Expire, Sweep>;
+  using Records = std::tuple<Session, Remainder>;
   static constexpr std::array kEndpoints = {&MakeEndpoints};
   static constexpr std::array kTasks = {api::Task{"expirer", &RunExpirer, /*scoped=*/true}};
+  static constexpr std::array kLeaderTasks = {
+      api::LeaderTask{.name = "session-sweep",
+                      .make = &api::Repeating<&SweepRemainders>,
+                      .interval = 10ms,
+                      .used_by = {{{Remainder::kTable}}},
+                      .level = Sweep::kLevel,
+                      .scoped = true}};
   static constexpr std::array kTriggers = {session::kTriggers.data(), &session::kTriggers[1]};
   static constexpr api::Tenancy kTenancy = api::Tenancy::kScoped;
 };

@@ -18,6 +18,11 @@ absl::StatusOr<std::optional<Session>> Find(const ReadTxn& txn, absl::string_vie
   return state::FindRow<Session>(txn, id);
 }
 
+absl::StatusOr<std::optional<Remainder>> FindLocksLeft(const state::ReadTxn& txn,
+                                                       absl::string_view id) {
+  return state::FindRow<Remainder>(txn, Remainder::KeyOf(state::Table::kSessionKeys, id));
+}
+
 absl::StatusOr<Sessions> Get(const ReadTxn& txn, absl::string_view id) {
   Sessions found;
   KONSUL_ASSIGN_OR_RETURN(auto session, Find(txn, id));

@@ -6,6 +6,7 @@
 
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
+#include "core/session/remainder.h"
 #include "core/session/session.h"
 #include "core/state/rows.h"
 
@@ -13,6 +14,9 @@ namespace konsul::session {
 
 // Nothing for an id that cannot be one.
 absl::StatusOr<std::optional<Session>> Find(const state::ReadTxn& txn, absl::string_view id);
+// The locks that an ended session still holds.
+absl::StatusOr<std::optional<Remainder>> FindLocksLeft(const state::ReadTxn& txn,
+                                                       absl::string_view id);
 
 using Sessions = state::Listing<Session>;
 // None or one. The index of a missing one may grow when others end.

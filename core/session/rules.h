@@ -13,6 +13,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "core/session/remainder.h"
 #include "core/session/session.h"
 #include "core/state/effects.h"
 #include "core/state/outcome.h"
@@ -20,11 +21,12 @@
 namespace konsul::session {
 
 state::OutcomeOr Apply(state::Effects& effects, const Create& create);
-// Done also when there is none.
+// Done also when there is none. No while locks of it remain; repeating the command releases more.
 state::OutcomeOr Apply(state::Effects& effects, const Destroy& destroy);
 // No when there is none.
 state::OutcomeOr Apply(state::Effects& effects, const Renew& renew);
 state::OutcomeOr Apply(state::Effects& effects, const Expire& expire);
+state::OutcomeOr Apply(state::Effects& effects, const Sweep& sweep);
 
 // Sessions end with their node, and with a check that they depend on or that becomes critical.
 extern const std::array<state::Trigger, 2> kTriggers;

@@ -93,8 +93,9 @@ void Restoration::Note(Table table, absl::string_view key, bool is_there, bool i
 bool Restoration::UsesNode(absl::string_view node) {
   const std::string key = state::NodeKey(node);
   if (outer_ == nullptr) return nodes_.contains(key);
+  if (!outer_->nodes_.contains(key)) return false;
   derived_[{Table::kNodeScopes, key}] = "";
-  return outer_->nodes_.contains(key);
+  return true;
 }
 
 template <typename Row>
@@ -134,6 +135,17 @@ void Restoration::NoteDerived(const Row& row) {
   }
 }
 
+void Restoration::Resume(session::Remainder& rest) {
+  if (rest.index == Table::kSessionKeys) {
+    missing_holders_.erase(rest.prefix);
+    return;
+  }
+  // Restored sessions can have this index as their CreateIndex.
+  rest.failed_at = index_;
+  const Table failed = rest.index == Table::kNodeSessions ? Table::kNodes : Table::kChecks;
+  needed_.erase({failed, rest.prefix.substr(0, rest.prefix.size() - 1)});
+}
+
 template <typename Row>
 absl::Status Restoration::MergeRows(Incoming& incoming, Emit emit, Yield yield) {
   const auto merge = [&](absl::string_view key, MaybeBytes now, MaybeBytes bytes) -> absl::Status {
@@ -163,6 +175,7 @@ absl::Status Restoration::MergeRows(Incoming& incoming, Emit emit, Yield yield) 
         return InvalidRow(Row::kTable, key, "another namespace has its ID");
       }
     }
+    if constexpr (std::is_same_v<Row, session::Remainder>) Resume(row);
     bool same = before == row;
     if constexpr (requires { row.modify_index; }) {
       same = before && state::SameRow(row, *before);
@@ -181,11 +194,10 @@ absl::Status Restoration::MergeRows(Incoming& incoming, Emit emit, Yield yield) 
   return Merge(Row::kTable, incoming, merge, yield);
 }
 
-absl::Status Restoration::EmitSessionRows(Emit emit) const {
+absl::Status Restoration::EmitSessionRows(Emit emit) {
   for (const auto& [row, key] : held_) {
-    if (!sessions_.contains(row.substr(0, state::kSessionIdSize))) {
-      return InvalidRow(Table::kKv, key, "held by a session that is not there");
-    }
+    const std::string id = row.substr(0, state::kSessionIdSize);
+    if (!sessions_.contains(id)) missing_holders_.emplace(id, key);
     KONSUL_RETURN_IF_ERROR(emit(Table::kSessionKeys, row, key));
   }
   const auto emit_all = [&](Table table, const std::set<std::string>& keys,
@@ -249,6 +261,10 @@ absl::Status Restoration::Run(state::RowSource& rows, Emit emit, Yield yield) {
     KONSUL_RETURN_IF_ERROR(info.table == Table::kScoped
                                ? MergeScopes(incoming, emit, yield)
                                : VisitRecord(info.table, absl::OkStatus(), merge_rows));
+  }
+  if (!missing_holders_.empty()) {
+    return InvalidRow(Table::kKv, missing_holders_.begin()->second,
+                      "held by a session that is not there");
   }
   if (!needed_.empty()) {
     const auto& [table, key] = *needed_.begin();

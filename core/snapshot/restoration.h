@@ -28,6 +28,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "core/base/ids.h"
+#include "core/session/remainder.h"
 #include "core/snapshot/records.h"
 #include "core/state/snapshot_rows.h"
 #include "core/state/table_store.h"
@@ -83,7 +84,9 @@ class Restoration {
   absl::Status MergeSession(absl::string_view id, MaybeBytes now, MaybeBytes incoming, Emit emit);
   absl::Status MergeDelay(absl::string_view key, MaybeBytes now, MaybeBytes incoming);
   // The rows that follow from the sessions and what they hold.
-  absl::Status EmitSessionRows(Emit emit) const;
+  absl::Status EmitSessionRows(Emit emit);
+  // The session, node or check that a remainder names may be missing from the snapshot.
+  void Resume(session::Remainder& rest);
   // Those of `derived_` in tables before `end`.
   absl::Status EmitDerived(state::Table end, Emit emit, Yield yield);
   absl::Status MergeScopes(Incoming& incoming, Emit emit, Yield yield);
@@ -110,8 +113,9 @@ class Restoration {
   uint64_t slot_ = uint64_t{1} << 63;
   uint64_t tombstones_dropped_ = 0;
   std::map<std::string, uint64_t> tombstones_;
-  std::map<std::string, std::string> held_;         // rows of kSessionKeys
-  std::map<std::string, std::string> lost_delays_;  // rows of kLockDelays
+  std::map<std::string, std::string> held_;             // rows of kSessionKeys
+  std::map<std::string, std::string> missing_holders_;  // session ID -> a key that it holds
+  std::map<std::string, std::string> lost_delays_;      // rows of kLockDelays
   std::map<std::string, std::string> delays_;
   std::set<std::string> sessions_;
   std::set<std::string> with_ttl_;

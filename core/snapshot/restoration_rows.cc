@@ -68,9 +68,12 @@ absl::Status Restoration::LoadTombstones() {
 absl::Status Restoration::LoseLock(absl::string_view key, absl::string_view session) {
   ++summary_.locks_lost;
   KONSUL_ASSIGN_OR_RETURN(const auto holder, session::Find(present_, session));
-  if (holder && holder->lock_delay > Duration::zero()) {
-    lost_delays_[std::string(key)] = absl::StrCat(
-        EncodeU64(index_), EncodeU64(static_cast<uint64_t>(holder->lock_delay.count())));
+  KONSUL_ASSIGN_OR_RETURN(const auto ended, session::FindLocksLeft(present_, session));
+  const Duration delay =
+      holder ? holder->lock_delay : ended.value_or(session::Remainder()).lock_delay;
+  if (delay > Duration::zero()) {
+    lost_delays_[std::string(key)] =
+        absl::StrCat(EncodeU64(index_), EncodeU64(static_cast<uint64_t>(delay.count())));
   }
   return absl::OkStatus();
 }

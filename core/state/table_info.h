@@ -515,6 +515,12 @@ inline constexpr TableInfo kTables[] = {
      .removed = "imports.gone",
      .level = kLevelZones,
      .stream = Stream::kLocal},
+    {.table = Table{74},
+     .type = "SessionRemainder",
+     .restored = true,
+     .scoped = true,
+     .level = kLevelShares,
+     .stream = Stream::kLocal},
 };
 inline constexpr int kTableCount = std::size(kTables);
 

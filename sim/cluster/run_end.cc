@@ -62,7 +62,7 @@ void AllowLeaderTasks(checkers::ResourceLimits& limits) {
   for (const char* one :
        {"supervisor", "alerts", "anomalies", "anomaly-reports", "certificate-report", "edge",
         "edge-sweep", "milestones", "namespace-expiry", "peer-addresses", "receipts", "remediation",
-        "stale-results"}) {
+        "session-sweep", "stale-results"}) {
     limits.fibers[one] = 1;
   }
 }

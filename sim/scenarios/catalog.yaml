@@ -16,7 +16,7 @@ spec:
       - {name: dc1, servers: 3, agents: 1, clients: 1}
     defaults: {latency: 300us, jitter: 100us, disk: {size: 256MiB, fsync: 1ms}}
   workload:
-    - {name: kv, type: kv, keys: 2, rate: 2/s, catalogModel: true, secretModel: true, portalModel: true}
+    - {name: kv, type: kv, keys: 2, rate: 2/s, catalogModel: true, secretModel: true, portalModel: true, hoardModel: true}
   faults:
     - name: isolate-one
       random: {mean: 6s}

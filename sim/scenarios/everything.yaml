@@ -46,6 +46,7 @@ spec:
     - {name: addresses, type: virtual-address}
     - {name: names, type: dns-model}
     - {name: secrets, type: secret-model}
+    - {name: hoards, type: hoard-model}
     - {name: external, type: external-check}
     - {name: alerts, type: alert}
     - {name: incidents, type: incident}

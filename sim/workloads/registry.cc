@@ -44,6 +44,7 @@ WorkloadType Schemas();
 WorkloadType Zones();
 WorkloadType Rotations();
 WorkloadType SecretModel();
+WorkloadType HoardModel();
 WorkloadType Encryption();
 WorkloadType GossipKeys();
 WorkloadType Calendar();
@@ -138,7 +139,8 @@ const std::vector<WorkloadType>& WorkloadTypes() {
                                                                PortalModel(),
                                                                DisabledFeatures(),
                                                                Applications(),
-                                                               CopiedNodes()};
+                                                               CopiedNodes(),
+                                                               HoardModel()};
   return *all;
 }
 

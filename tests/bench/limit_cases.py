@@ -210,6 +210,29 @@ def sessions(site: Site) -> Load:
     return [get("/v1/session/list?ns=first")]
 
 
+@case("A session with 200,000 locks is destroyed")
+def locks(site: Site) -> Load:
+    session = site.call("PUT", "/v1/session/create?ns=first", {})["ID"]
+    site.transact((json.dumps({"KV": {"Verb": "lock", "Key": f"l/{n}", "Session": session}})
+                   for n in range(200_000)), "first")
+
+    def destroy() -> None:
+        site.call("PUT", f"/v1/session/destroy/{session}?ns=first")
+    return destroy
+
+
+@case("Trees that history records are deleted: 200,000 keys, and 131,072 in a transaction")
+def trees(site: Site) -> Load:
+    site.call("PUT", "/v1/history/rules?prefix=t/&ns=first", {})
+    add_keys(site, "t/a/", 200_000, 10, "first")
+    add_keys(site, "t/b/", 131_072, 10, "first")
+
+    def delete() -> None:
+        site.call("DELETE", "/v1/kv/t/a/?recurse&ns=first")
+        site.call("PUT", "/v1/txn?ns=first", [{"KV": {"Verb": "delete-tree", "Key": "t/b/"}}])
+    return delete
+
+
 @case("A rollback of 10,000 keys and 16 MB")
 def history(site: Site) -> Load:
     site.call("PUT", "/v1/history/rules?prefix=h/", {"MaxBytes": 1 << 30})

@@ -48,6 +48,29 @@ class GreedyWrites(ClusterTest):
         self.assertEqual(self.leader.get("small"), b"x")
         self.assert_all_go_on()
 
+    def fill(self, keys):
+        for first in range(0, keys, 128):
+            sets = [{"KV": {"Verb": "set", "Key": f"t/{n}"}} for n in range(first, first + 128)]
+            self.assertEqual(self.leader.api.request("PUT", "/v1/txn", json.dumps(sets)).status, 200)
+
+    def test_a_large_recorded_tree_is_deleted_in_steps_and_not_in_a_transaction(self):
+        request = self.leader.api.request
+
+        def count():
+            reply = request("GET", "/v1/kv/t/?keys")
+            return len(reply.json()) if reply.status == 200 else 0
+        self.assertEqual(request("PUT", "/v1/history/rules?prefix=t/", "{}").status, 200)
+        self.fill(132_096)
+        reply = request("PUT", "/v1/txn", json.dumps([{"KV": {"Verb": "delete-tree", "Key": "t/"}}]))
+        self.assertEqual(reply.status, 409)
+        self.assertIn("deletes a larger tree in steps", reply.json()["Errors"][0]["What"])
+        self.assertEqual(count(), 132_096)
+        for expected in (0, 20_480):  # A repeated request deletes nothing.
+            reply = request("DELETE", "/v1/kv/t/?recurse", headers={"Idempotency-Key": "once"})
+            self.assertEqual((reply.status, reply.json(), count()), (200, True, expected))
+            self.fill(20_480)
+        self.assert_all_go_on()
+
     def assert_all_go_on(self):
         for server in self.servers:
             self.assertTrue(server.alive())

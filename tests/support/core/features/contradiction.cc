@@ -12,6 +12,7 @@
 #include "core/kv/reader.h"
 #include "core/record/codec.h"
 #include "core/session/reader.h"
+#include "core/session/remainder.h"
 #include "core/state/keys.h"
 #include "core/state/meta.h"
 #include "core/state/rows.h"
@@ -94,11 +95,16 @@ std::string Contradiction(const state::ReadTxn& txn) {
     absl::StrAppend(&wrong, what, " ", key, "\n");
     return true;
   };
+  const auto remains = [&](Table index, absl::string_view prefix) {
+    return txn.Get(session::Remainder::kTable, session::Remainder::KeyOf(index, prefix))
+        .has_value();
+  };
   txn.Scan(Table::kKv, "", [&](absl::string_view key, absl::string_view bytes) {
     const auto entry = record::Decode<kv::EntryView>(bytes);
     if (!entry.ok()) return complain("damaged", key);
     if (entry->session.empty()) return true;
-    if (!txn.Get(Table::kSessions, entry->session)) complain("held by no session", key);
+    if (!txn.Get(Table::kSessions, entry->session) && !remains(Table::kSessionKeys, entry->session))
+      complain("held by no session", key);
     const auto held = txn.Get(Table::kSessionKeys, HeldKeyKey(entry->session, entry->lock_slot));
     return held == key || complain("held, and its session does not know", key);
   });
@@ -117,14 +123,18 @@ std::string Contradiction(const state::ReadTxn& txn) {
     with_ttl += session->ttl > Duration::zero();
     const auto its_checks = session::ChecksOf(*session);
     checks += its_checks.size();
-    if (!txn.Get(Table::kNodes, NodeKey(session->node))) complain("of no node", id);
+    if (!txn.Get(Table::kNodes, NodeKey(session->node)) &&
+        !remains(Table::kNodeSessions, NodePrefix(session->node)))
+      complain("of no node", id);
     if (!txn.Get(Table::kNodeSessions, absl::StrCat(NodePrefix(session->node), id))) {
       complain("its node does not know", id);
     }
     if (session->ttl > Duration::zero() && !txn.Get(Table::kRenewals, id))
       complain("never renewed", id);
     for (const absl::string_view check : its_checks) {
-      if (!txn.Get(Table::kChecks, CheckKey(session->node, check))) complain("of no check", id);
+      if (!txn.Get(Table::kChecks, CheckKey(session->node, check)) &&
+          !remains(Table::kCheckSessions, CheckPrefix(session->node, check)))
+        complain("of no check", id);
       if (!txn.Get(Table::kCheckSessions, absl::StrCat(CheckPrefix(session->node, check), id))) {
         complain("its check does not know", id);
       }
