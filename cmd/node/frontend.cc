@@ -69,6 +69,17 @@ std::string TeamOf(api::Node& node, const http::Request& request) {
   return token->home == api::kDefaultNamespace ? "token:" + token->accessor : token->home;
 }
 
+// A client agent forwards requests without resolving their tokens, until it has this many
+// connections. From then on, its limits are divided between namespaces.
+constexpr size_t kBusyAgentConnections = 256;
+
+// May suspend.
+void NoteNamespace(api::Node& node, const http::Request& request) {
+  VerifiedToken(node, request);  // ExpectedNamespace looks only at cached tokens
+  std::string name = api::ExpectedNamespace(node, request);
+  if (name != api::kDefaultNamespace) request.name_space = std::move(name);
+}
+
 http::ServerOptions HttpOptions(api::Node& node, const Options& options,
                                 const net_api::Router& router, size_t descriptors_max,
                                 http2::Server* http2) {
@@ -224,6 +235,9 @@ Frontend::Frontend(api::Runtimes& runtimes, const Options& options, const net_ap
 }
 
 http::Response Frontend::Serve(const http::Request& request) {
+  const bool is_busy_agent =
+      !node_.options.server && http_.connection_count() > kBusyAgentConnections;
+  if (is_busy_agent && request.parked == nullptr) NoteNamespace(node_, request);
   if (request.path == net_graphql::Gateway::kPath) {
     node_.env.scheduler.SetRoute("POST", net_graphql::Gateway::kPath);
     if (auto refusal = api::RefuseIfUnavailable(node_, features::kGraphql))

@@ -39,6 +39,11 @@ class AgentResolver final : public Resolver {
     }
   }
 
+  std::string HomeOf(absl::string_view secret) override {
+    const auto* cached = cache_.Find(secret);
+    return cached != nullptr ? (*cached)->home : std::string(api::kDefaultNamespace);
+  }
+
  private:
   struct Entry final : TokenIdentity {
     explicit Entry(const AgentResolver& resolver_in) : resolver(resolver_in) {}

@@ -59,7 +59,18 @@ std::string NamedInHead(const http::Request& request) {
   return absl::AsciiStrToLower(given);
 }
 
+// A client agent does not know which namespaces exist.
+bool MayExist(const Node& root, const std::string& name) {
+  if (!root.options.server) return ValidateNamespace(name).ok();
+  return root.namespaces != nullptr && root.namespaces->Find(name) != nullptr;
+}
+
 }  // namespace
+
+std::shared_ptr<Node> FindNamespace(Node& root, absl::string_view name) {
+  if (name == kDefaultNamespace) return {std::shared_ptr<Node>(), &root};
+  return root.namespaces != nullptr ? root.namespaces->Find(name) : nullptr;
+}
 
 absl::Status ValidateNamespace(absl::string_view name) {
   const auto allowed = [](unsigned char c) {
@@ -80,8 +91,7 @@ absl::Status NoSuchNamespace(absl::string_view name) {
 
 std::string ExpectedNamespace(const Node& root, const http::Request& request) {
   std::string name = NamedInHead(request);
-  if (!name.empty() && root.namespaces != nullptr && root.namespaces->Find(name) != nullptr)
-    return name;
+  if (!name.empty() && MayExist(root, name)) return name;
   if (name == kDefaultNamespace || root.access == nullptr) return std::string(kDefaultNamespace);
   return root.access->HomeOf(TokenOf(request));
 }

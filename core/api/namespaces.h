@@ -33,6 +33,9 @@ class Namespaces {
   virtual std::vector<std::string> Names() const = 0;
 };
 
+// As Namespaces::Find, but for the default namespace it returns `root`, without owning it.
+std::shared_ptr<Node> FindNamespace(Node& root, absl::string_view name);
+
 // InvalidArgument unless it is a DNS label in lower case.
 absl::Status ValidateNamespace(absl::string_view name);
 // InvalidArgument: clients would take 404 for an empty result.

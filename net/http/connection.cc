@@ -171,7 +171,7 @@ Connection::Next Connection::Answer() {
   if (server_.env_.scheduler.cancelled()) return Next::kDone;
   if (response.parked != nullptr && !server_.HasDescriptorFor(name_space())) {
     response = Overload(429, absl::StrCat("Too many blocking queries in namespace ", name_space(),
-                                          ": this server is short of file descriptors"));
+                                          ": this agent is short of file descriptors"));
     response.close = true;
     ++server_.stats_.refused;
     server_.LogRefusal(peer().host, response.body);

@@ -110,6 +110,40 @@ class Teams(AclTest):
         begun, _, _ = select.select(readers, [], [], 0)
         self.assertLess(len(begun), 900 - 256, "the other team has waited behind the slow readers")
 
+    def test_blocking_queries_on_a_client_agent(self):
+        self.start()
+        agent = self.secured_agent({"tokens": {"agent": ROOT}}, limits={"http_max_conns_per_client": 0})
+        agent.stop()
+        agent.start(preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_NOFILE, (1024, 1024)))
+        waiting = "GET /v1/kv/a?index=1000000&wait="
+        wait_until("the agent", lambda: Client(agent, self.other).request("GET", "/v1/kv/a").status == 404)
+        for _ in range(600):
+            self.send(agent, self.greedy, f"{waiting}1m")
+        wait_until("a refusal", lambda: self.status(agent, self.greedy, f"{waiting}1ms") == 429)
+        self.assertEqual(self.status(agent, self.other, f"{waiting}50ms"), 404)
+
+    def fill(self, client, count, **operation):
+        for first in range(0, count, 128):
+            client.put("/v1/txn", [{"KV": {"Key": f"t/{n}", **operation}}
+                                   for n in range(first, min(first + 128, count))])
+
+    def test_a_session_with_many_locks(self):
+        self.start()
+        greedy = Client(self.root.node, self.greedy)
+
+        def holders():
+            return {entry.get("Session") for entry in greedy.get("/v1/kv/t/?recurse")}
+        session = greedy.put("/v1/session/create", {"LockDelay": "0s"})["ID"]
+        self.fill(greedy, 3000, Verb="lock", Session=session)
+        greedy.put(f"/v1/session/destroy/{session}")
+        self.assertEqual(holders(), {None})
+        self.assertGreater(len({each["ModifyIndex"] for each in greedy.get("/v1/kv/t/?recurse")}), 2)
+
+        session = greedy.put("/v1/session/create", {"LockDelay": "0s"})["ID"]
+        self.fill(greedy, 3000, Verb="lock", Session=session)
+        self.root.put("/v1/catalog/deregister", {"Node": self.root.node.name})
+        wait_until("the locks to be released", lambda: holders() == {None})
+
     def test_an_interrupted_list_resets_an_http_1_0_connection(self):
         self.start()
         agent = self.secured_agent({"tokens": {"agent": ROOT}})
