@@ -25,9 +25,8 @@ inline constexpr char kCheckedBy[] = " (checked by ";
 inline constexpr char kSyncLockMeta[] = "konsul-sync-lock";
 inline constexpr char kSyncFailing[] = "failing";
 
-// The leader sets this node metadata to the time at which the source of the node's results stopped.
-inline constexpr char kStaleSinceMeta[] = "konsul-stale-since";
-// With this node metadata set to "true", it also adds the critical check kStaleCheck.
+// With this node metadata set to "true", the leader adds the critical check kStaleCheck together
+// with catalog::kStaleSinceMeta.
 inline constexpr char kCriticalWhenStaleMeta[] = "konsul-critical-when-stale";
 inline constexpr char kStaleCheck[] = "konsul:stale";
 

@@ -9,6 +9,7 @@
 #include "core/alert/store/feature.h"
 #include "core/anomaly/store/runs.h"
 #include "core/api/execute.h"
+#include "core/api/federation.h"
 #include "core/api/metering.h"
 #include "core/api/optional.h"
 #include "core/base/mutation.h"
@@ -214,10 +215,16 @@ struct Impaired {
           std::ranges::count(instance->labels->first.tags, catalog::kReplicaTag) > 0) {
         ++lagging;
       }
+      // It responds, but follows nobody, although there is a primary.
+      const bool is_detached = health.role == browse::Role::kFailedPrimary &&
+                               instance->own.status == browse::Status::kWarning;
+      if (is_detached && service.primaries.independent() > 0) ++lagging;
     }
   }
 
   uint64_t all = 0, replicas = 0, primaries = 0, lagging = 0;
+  bool has_lost_primary = false;      // it was deregistered
+  bool may_follow_elsewhere = false;  // there are other datacenters
 };
 
 struct Violated {
@@ -229,9 +236,13 @@ struct Violated {
 // One without any healthy instance has the alert for that.
 Violated LackOfPrimary(const std::string& name, const browse::Model::Service& service,
                        const Impaired& impaired) {
-  if (service.primaries.independent() > 0 || impaired.all == 0) return {};
+  if (service.primaries.independent() > 0) return {};
   const auto [critical, warning, passing] = service.counts;
-  const bool is_missed = impaired.primaries > 0 || (impaired.replicas > 0 && passing == 0);
+  if (impaired.has_lost_primary) return {LostPrimarySummary(name), warning + passing > 0};
+  if (impaired.all == 0) return {};
+  const bool have_lost_source =
+      impaired.replicas > 0 && passing == 0 && !impaired.may_follow_elsewhere;
+  const bool is_missed = impaired.primaries > 0 || have_lost_source;
   if (!is_missed && passing > 0) return {};
   return {name + " has no primary that accepts writes", is_missed && warning + passing > 0};
 }
@@ -324,10 +335,14 @@ absl::Status Evaluate(api::Node& space, const std::vector<Rule>& rules,
   }
   // The model of the catalog is not loaded until it is read.
   if (of_services.empty()) return absl::OkStatus();
+  const api::Node& root = space.root;
+  const bool is_federated = root.datacenters != nullptr && !root.datacenters->Others().empty();
   KONSUL_RETURN_IF_ERROR(space.Get<browse::Summaries>().ForEachService(
       [&](const std::string& name, const auto& service) {
-        departures.erase(name);
-        const Impaired impaired(service);
+        const auto departure = departures.extract(name);
+        Impaired impaired(service);
+        impaired.has_lost_primary = departure && departure.mapped().of_primary;
+        impaired.may_follow_elsewhere = is_federated;
         size_t work = kMatchWork * (of_services.size() + service.unhealthy.size());
         for (OfServices& each : of_services) {
           if (!Matches(each.rule.service, name)) continue;

@@ -47,6 +47,8 @@ void NoteDeparture(const catalog::HealthChange& change, const Life& life, Depart
   Departure& departure = departures[service];
   departure.index = change.index;
   departure.failing = !life.critical.empty();
+  departure.of_primary |= change.was_primary;
+  if (!change.owner.empty()) departure.owner = change.owner;
   const Duration lifetime = life.registered ? change.time - *life.registered : kLifetimeMax;
   departure.lifetime = std::clamp(lifetime, departure.lifetime, kLifetimeMax);
 }
@@ -76,6 +78,15 @@ absl::StatusOr<Departures> FindDepartures(const state::ReadTxn& tables, Duration
   });
   KONSUL_RETURN_IF_ERROR(status);
   return departures;
+}
+
+std::string LostPrimarySummary(const std::string& service) {
+  return absl::StrCat("The primary of ", service, " was deregistered, and has no successor. ",
+                      "If that is intended: konsulctl alert retire ", service);
+}
+
+bool IsForLostPrimary(const Alert& alert) {
+  return alert.summary == LostPrimarySummary(alert.service);
 }
 
 bool OutlastsInstances(const Alert& alert) {

@@ -21,12 +21,18 @@ struct Departure {
   bool failing = false;  // the last one had been healthy, and was critical when it left
   // For how long one of them had been registered, up to kLifetimeMax.
   Duration lifetime{};
-  bool fires = false;  // the service has an alert that outlasts its instances
+  bool fires = false;       // the service has an alert that outlasts its instances
+  bool of_primary = false;  // one of them was a database's primary
+  std::string owner = {};   // of the last one that had one
 };
 using Departures = std::map<std::string, Departure>;  // by state::ServiceNameKey
 
 // Those since that time, except of services whose last instance was in maintenance.
 absl::StatusOr<Departures> FindDepartures(const state::ReadTxn& tables, Duration since);
+
+// The summary of an alert that fires until the service has a primary again, or is retired.
+std::string LostPrimarySummary(const std::string& service);
+bool IsForLostPrimary(const Alert& alert);
 
 // Whether the alert keeps firing while its service has no instances.
 bool OutlastsInstances(const Alert& alert);

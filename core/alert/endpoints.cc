@@ -93,18 +93,23 @@ Answer PutRule(Call& call) {
   return Commit<Rule>(call, {std::move(rule)});
 }
 
-// Fails unless the service has no instances, and an alert says so or may be about to.
+// Fails unless the service has no instances, and an alert says so or may be about to; or unless an
+// alert says that its primary was deregistered.
 absl::Status RequireRetirable(Call& call, const state::ReadTxn& tables,
                               const std::string& service) {
   const std::string quoted = absl::StrCat("\"", absl::CEscape(service), "\"");
   KONSUL_ASSIGN_OR_RETURN(const Departures departures, FindDepartures(tables, 1ns));
   bool is_missed = departures.contains(service);
+  bool has_lost_primary = false;
   KONSUL_RETURN_IF_ERROR(state::ScanRows<Alert>(tables, "", [&](const Alert& alert) {
-    is_missed |= alert.name_space == call.node.name_space && alert.fires() &&
-                 RetiredWith(alert.service) == service && OutlastsInstances(alert);
-    return !is_missed;
+    const bool is_about_it = alert.name_space == call.node.name_space && alert.fires() &&
+                             RetiredWith(alert.service) == service;
+    is_missed |= is_about_it && OutlastsInstances(alert);
+    has_lost_primary |= is_about_it && IsForLostPrimary(alert);
+    return true;
   }));
   const bool is_visible = Discovers(call.caller, tables, service);
+  if (is_visible && has_lost_primary) return absl::OkStatus();
   if (is_visible && tables.Get(state::Table::kServiceChanges, service))
     return absl::FailedPreconditionError(quoted + " still has instances: deregister them first");
   if (!is_visible || !is_missed)

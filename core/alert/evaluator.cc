@@ -54,11 +54,11 @@ std::string IdentityOf(const std::string& name_space, const Rule& rule,
 // It brings its own cause, and gets no recovery message.
 bool IsNotice(const Alert& alert) { return TypeNamed(alert.type) == Type::kRemediation; }
 
-Measurement MeasurementOf(const std::string& name, const cluster::StoppedSource& source) {
-  if (source.nodes == 0) return {Type::kStale, name, HUGE_VAL, source.reason};
-  return {Type::kStale, name, static_cast<double>(source.nodes),
-          absl::StrCat("The results of ", source.nodes, source.nodes == 1 ? " node" : " nodes",
-                       " are stale. ", source.reason)};
+Measurement MeasurementOf(const std::string& name, const std::string& reason, size_t nodes) {
+  if (nodes == 0) return {Type::kStale, name, HUGE_VAL, reason};
+  return {Type::kStale, name, static_cast<double>(nodes),
+          absl::StrCat("The results of ", nodes, nodes == 1 ? " node" : " nodes", " are stale. ",
+                       reason)};
 }
 
 class Evaluator final : public api::Job {
@@ -141,7 +141,9 @@ class Evaluator final : public api::Job {
       if (const auto space = node_.namespaces->Find(name))
         KONSUL_RETURN_IF_ERROR(ObserveIfDue(*space));
     }
-    std::erase_if(observed_, [&](const auto& each) { return SpaceNamed(each.first) == nullptr; });
+    std::erase_if(observed_, [&](const auto& each) {
+      return api::FindNamespace(node_, each.first) == nullptr;
+    });
     for (auto each = conditions_.begin(); each != conditions_.end();) {
       KONSUL_RETURN_IF_ERROR(node_.long_reads.Work(0));
       const auto space = observed_.find(each->second.alert.name_space);
@@ -162,6 +164,7 @@ class Evaluator final : public api::Job {
       departure.index = IndexOf(alert);
       departure.failing |= TypeNamed(alert.type) != Type::kVanished;
       departure.fires = true;
+      departure.of_primary |= IsForLostPrimary(alert);
     }
     return absl::OkStatus();
   }
@@ -181,6 +184,7 @@ class Evaluator final : public api::Job {
       Departure& known = all.try_emplace(service, departure).first->second;
       known.index = std::max(known.index, departure.index);
       known.failing |= departure.failing;
+      known.of_primary |= departure.of_primary;
     }
     for (auto each = all.begin(); each != all.end();) {
       KONSUL_RETURN_IF_ERROR(node_.long_reads.Work(0));
@@ -196,8 +200,12 @@ class Evaluator final : public api::Job {
     // The default namespace comes first in each round.
     if (space.scope == 0) KONSUL_RETURN_IF_ERROR(sources_.Update());
     for (const auto& [name, source] : sources_.stopped()) {
-      if (source.name_space == space.name_space)
-        observed.measurements.push_back(MeasurementOf(name, source));
+      const auto share = source.nodes_of.find(space.name_space);
+      if (source.name_space == space.name_space) {
+        observed.measurements.push_back(MeasurementOf(name, source.reason, source.nodes));
+      } else if (share != source.nodes_of.end()) {
+        observed.measurements.push_back(MeasurementOf(name, source.reason, share->second));
+      }
     }
     Duration longest{};
     for (const Rule& rule : rules)
@@ -296,26 +304,25 @@ class Evaluator final : public api::Job {
            conditions_.size() < Alert::kRowsMax;
   }
 
-  // Null if the namespace is deleted.
-  std::shared_ptr<api::Node> SpaceNamed(const std::string& name) const {
-    if (name != node_.name_space) return node_.namespaces->Find(name);
-    return {std::shared_ptr<api::Node>(), &node_};  // not owned
-  }
-
   absl::Status FindOwner(Alert& alert) const {
-    const auto space = SpaceNamed(alert.name_space);
+    const auto space = api::FindNamespace(node_, alert.name_space);
     if (space == nullptr || alert.service.empty()) return absl::OkStatus();
     const api::FrozenTables tables(space->long_reads, space->store);
     KONSUL_ASSIGN_OR_RETURN(
         const auto profile,
         portal::ReadProfile(tables, {.name_space = alert.name_space}, alert.service));
     if (profile) alert.owner = profile->owner;
+    const auto observed = observed_.find(alert.name_space);
+    if (alert.owner.empty() && observed != observed_.end()) {
+      const Departures& departures = observed->second.departures;
+      if (departures.contains(alert.service)) alert.owner = departures.at(alert.service).owner;
+    }
     return tables.status();
   }
 
   // Attaches the likely causes. An alert fires without them rather than not at all.
   void Diagnose(Alert& alert) const {
-    const auto space = SpaceNamed(alert.name_space);
+    const auto space = api::FindNamespace(node_, alert.name_space);
     if (space == nullptr) return;
     const api::FrozenTables tables(space->long_reads, space->store);
     auto found = timeline::Read(*space, tables, {}, {.service = alert.service, .limit = 0});
@@ -346,12 +353,13 @@ class Evaluator final : public api::Job {
   std::string FinalSummary(const Alert& alert) const {
     if (in_maintenance_.contains(IdentityOf(alert)))
       return absl::StrCat(alert.service, " has not recovered, but ", kInMaintenance);
-    const auto space = SpaceNamed(alert.name_space);
+    const auto space = api::FindNamespace(node_, alert.name_space);
     const bool is_registered =
         space != nullptr && space->store.Read()->Get(state::Table::kServiceChanges, alert.service);
-    if (alert.service.empty() || is_registered) return alert.summary;
-    if (IsRetired(alert.name_space, alert.service, IndexOf(alert)))
+    const bool is_retired = IsRetired(alert.name_space, alert.service, IndexOf(alert));
+    if (is_retired && (!is_registered || IsForLostPrimary(alert)))
       return alert.service + " was retired";
+    if (alert.service.empty() || is_registered) return alert.summary;
     return alert.service + " has not recovered: it has no registered instances";
   }
 

@@ -17,6 +17,7 @@
 #include "core/catalog/history.h"
 #include "core/catalog/instances.h"
 #include "core/catalog/scans.h"
+#include "core/catalog/stale.h"
 #include "core/record/json_impl.h"
 #include "core/record/text.h"
 #include "core/state/keys.h"
@@ -238,6 +239,9 @@ absl::StatusOr<Explanation> Explain(const api::FrozenTables& tables, const Quest
     out.why.push_back(WhyYes(question, instance));
     if (!watched) out.why.emplace_back("no check reports whether its node is alive");
   }
+  if (const std::string since = StaleSince(instance.node); !since.empty())
+    out.why.push_back(
+        absl::StrCat("its results are stale: nothing has updated them since ", since));
   out.history = Shown(question, changes);
   return out;
 }

@@ -4,7 +4,9 @@
 
 #include "core/base/status.h"
 #include "core/catalog/alive.h"
+#include "core/catalog/instances.h"
 #include "core/catalog/reader.h"
+#include "core/catalog/roles.h"
 #include "core/record/codec_impl.h"
 #include "core/state/level.h"
 #include "core/state/meta.h"
@@ -53,6 +55,13 @@ absl::StatusOr<HealthChange> DepartureOf(const state::ReadTxn& txn, const Servic
     change.node_address = node ? node->address.substr(0, kAddressMax) : "";
     return false;
   });
+  if (state::LevelOf(txn) < state::kLevelShares) return change;
+  if (const auto owner = service.meta.find("owner"); owner != service.meta.end())
+    change.owner = owner->second;
+  const absl::string_view role = RoleIn(service.tags);
+  if (role.empty() || role == kReplicaTag) return change;
+  KONSUL_ASSIGN_OR_RETURN(const auto checks, ListChecks(txn, service.node, service.id));
+  change.was_primary = std::ranges::any_of(checks, &HasRoles, &Check::type);
   return change;
 }
 

@@ -43,6 +43,9 @@ struct HealthChange {
   std::string lease;  // the notes of its check kLeasePrefix + ID
   // What its network segment followed from; those of the node only while segments are defined.
   std::string segment, node_segment, node_address;
+  // From kLevelShares: its metadata `owner`, and whether it was a working or failed primary.
+  std::string owner = {};
+  bool was_primary = false;
 
   static constexpr state::Table kTable = state::Table::kHistory;
   static constexpr auto Fields() {
@@ -54,7 +57,8 @@ struct HealthChange {
                         Hidden(&HealthChange::address, 8), Hidden(&HealthChange::port, 9),
                         Hidden(&HealthChange::lease, 10), Hidden(&HealthChange::segment, 11),
                         Hidden(&HealthChange::node_segment, 12),
-                        Hidden(&HealthChange::node_address, 13));
+                        Hidden(&HealthChange::node_address, 13), Hidden(&HealthChange::owner, 14),
+                        Hidden(&HealthChange::was_primary, 15));
   }
 };
 

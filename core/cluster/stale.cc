@@ -13,6 +13,7 @@
 #include "core/api/namespaces.h"
 #include "core/base/status.h"
 #include "core/catalog/reader.h"
+#include "core/catalog/stale.h"
 #include "core/cluster/feature.h"
 #include "core/kv/reader.h"
 #include "core/record/text.h"
@@ -33,12 +34,6 @@ std::string MetaOf(const catalog::Node& node, const char* key) {
 
 bool HasStaleCheck(const state::ReadTxn& tables, const catalog::Node& node) {
   return tables.Get(Table::kChecks, state::CheckKey(node.name, agent::kStaleCheck)).has_value();
-}
-
-// Null if there is no such namespace.
-std::shared_ptr<api::Node> NamespaceNamed(api::Node& root, const std::string& name) {
-  if (name != root.name_space) return root.namespaces->Find(name);
-  return {std::shared_ptr<api::Node>(), &root};  // not owned
 }
 
 // Marks the nodes of a source that has stopped, and removes the marks when it is back.
@@ -110,7 +105,7 @@ class StaleMarker final : public api::Job {
   // A mark of an earlier leader stays during the grace period.
   void PlanNode(const std::map<std::string, bool>& is_due, catalog::Node& node, bool has_check,
                 txn::Txn& batch) const {
-    const std::string before = MetaOf(node, agent::kStaleSinceMeta);
+    const std::string before = MetaOf(node, catalog::kStaleSinceMeta);
     std::string since, reason;
     for (const std::string& source : survey_.SourcesOf(node)) {
       const auto due = is_due.find(source);
@@ -121,8 +116,8 @@ class StaleMarker final : public api::Job {
     const bool needs_check =
         !since.empty() && MetaOf(node, agent::kCriticalWhenStaleMeta) == "true";
     if (since == before && needs_check == has_check) return;
-    node.meta.erase(agent::kStaleSinceMeta);
-    if (!since.empty()) node.meta[agent::kStaleSinceMeta] = since;
+    node.meta.erase(catalog::kStaleSinceMeta);
+    if (!since.empty()) node.meta[catalog::kStaleSinceMeta] = since;
     batch.ops.emplace_back(catalog::NodeOp{catalog::Verb::kCas, node, node.modify_index});
     if (needs_check == has_check) return;
     batch.ops.emplace_back(
@@ -174,7 +169,7 @@ absl::Status SourceSurvey::ScanNodes() {
   has_stray_checks_ = false;
   KONSUL_RETURN_IF_ERROR(state::ScanRows<catalog::Node>(tables, "", [&](const catalog::Node& node) {
     if (MetaOf(node, agent::kExternalRunnerMeta) == "true") runners_.push_back(node.name);
-    const bool is_marked = node.meta.contains(agent::kStaleSinceMeta);
+    const bool is_marked = node.meta.contains(catalog::kStaleSinceMeta);
     has_marks_ |= is_marked;
     has_stray_checks_ |= !is_marked && HasStaleCheck(tables, node);
     if (MetaOf(node, agent::kExternalNodeMeta) != "true") return true;
@@ -190,7 +185,7 @@ absl::Status SourceSurvey::ScanNodes() {
 absl::Status SourceSurvey::SurveySync(const std::string& lock, size_t nodes) {
   KONSUL_RETURN_IF_ERROR(root_.long_reads.Work(api::LongReads::kRowBytes));
   const std::pair<std::string, std::string> place = absl::StrSplit(lock, absl::MaxSplits('/', 1));
-  const std::shared_ptr<api::Node> space = NamespaceNamed(root_, place.first);
+  const std::shared_ptr<api::Node> space = api::FindNamespace(root_, place.first);
   // The sync's services were deleted with their namespace.
   if (space == nullptr || !kv::ValidateKey(place.second).ok()) return absl::OkStatus();
   const api::FrozenTables tables(space->long_reads, space->store);
@@ -228,28 +223,32 @@ absl::Status SourceSurvey::SurveyRunners() {
   stopped_[kRunners] = {root_.name_space,
                         "No agent runs the external checks: start one with external_checks, or see "
                         "its log and its token",
-                        unchecked_->size()};
+                        unchecked_->size(), unchecked_of_};
   return absl::OkStatus();
 }
 
 // Another program, such as consul-esm, may run the other checks.
 absl::Status SourceSurvey::FindUnchecked() {
-  std::set<std::string> nodes;
+  std::set<std::string> all;
+  unchecked_of_.clear();
   std::vector<std::string> names = root_.namespaces->Names();
   names.push_back(root_.name_space);
   for (const std::string& name : names) {
-    const std::shared_ptr<api::Node> space = NamespaceNamed(root_, name);
+    const std::shared_ptr<api::Node> space = api::FindNamespace(root_, name);
     if (space == nullptr) continue;
     KONSUL_RETURN_IF_ERROR(space->long_reads.Work(api::LongReads::kRowBytes));
     const api::FrozenTables tables(space->long_reads, space->store);
+    std::set<std::string> nodes;
     KONSUL_RETURN_IF_ERROR(state::ScanRows<catalog::Check>(tables, "", [&](const auto& check) {
       if (absl::StrContains(check.output, agent::kCheckedBy))
         nodes.insert(state::NodeKey(check.node));
       return true;
     }));
     KONSUL_RETURN_IF_ERROR(tables.status());
+    if (!nodes.empty()) unchecked_of_[name] = nodes.size();
+    all.merge(nodes);
   }
-  unchecked_ = std::move(nodes);
+  unchecked_ = std::move(all);
   return absl::OkStatus();
 }
 

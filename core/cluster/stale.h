@@ -20,6 +20,8 @@ struct StoppedSource {
   std::string name_space;
   std::string reason;  // a sentence that says what to do
   size_t nodes = 0;    // that depend on it; 0: unknown
+  // The numbers of those nodes that have instances in each namespace, if the source is shared.
+  std::map<std::string, size_t> nodes_of = {};
 };
 
 // Owned by one job of the leader. It scans the nodes only after they have changed.
@@ -53,6 +55,7 @@ class SourceSurvey {
   bool has_stray_checks_ = false;
   // While no agent runs external checks: the keys of the nodes that have results of one.
   std::optional<std::set<std::string>> unchecked_;
+  std::map<std::string, size_t> unchecked_of_;  // their numbers, by namespace
   std::map<std::string, StoppedSource> stopped_;
 };
 

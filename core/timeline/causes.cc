@@ -17,9 +17,10 @@ using Effect = Change::Effect;
 constexpr size_t kCausesMax = 5, kUndoneKeysMax = 16, kSummaryBytesMax = 256;
 constexpr size_t kOpen = SIZE_MAX;
 constexpr Duration kBurstGap = 2min;
-constexpr Duration kSpreadMax = 15min;  // from a dependency's failure to its caller's
-constexpr Duration kPartialGap = 30s;   // likewise, from a failure of some of its instances
-constexpr Duration kKeyGap = 2s;        // between the writes of one script
+constexpr Duration kSpreadMax = 15min;   // from a dependency's failure to its caller's
+constexpr Duration kPartialGap = 30s;    // likewise, from a failure of some of its instances
+constexpr Duration kKeyGap = 2s;         // between the writes of one script
+constexpr Duration kRedeployGap = 1min;  // from the stop of one version to the start of the next
 constexpr double kWeakScore = 0.1;
 
 // While one check was critical, as positions in the list of changes.
@@ -62,12 +63,15 @@ class Ranker {
     size_t seen = end;
     while (seen < changes_.size() && times_[seen] - times_[point] < kBurstGap) ++seen;
     FindOrigin(members, seen);
+    FindRedeployment(service, burst, end);
     std::map<absl::string_view, Candidate> objects;
     for (size_t i = seen;
          i-- > 0 && times_[point] - times_[i] <= kCauseAgeMax && tables_.Work(64).ok();) {
       const Change& change = *changes_[i];
       // A check that has recovered is no cause.
-      const bool is_candidate = change.effect == Effect::kFails ? failures_.contains(i) : i < end;
+      const bool is_candidate = change.effect == Effect::kFails
+                                    ? failures_.contains(i)
+                                    : i < end || failures_.contains(i) || i == redeployment_;
       if (change.weight == 0 || !is_candidate || IsSetUp(i, service)) continue;
       Candidate& candidate = objects.try_emplace(change.object, Candidate{i}).first->second;
       if (IsLate(candidate.at) && times_[onset_] - times_[i] <= kSpreadMax) candidate.at = i;
@@ -103,11 +107,15 @@ class Ranker {
     failed_.insert(changes_[outage.begin]->instance);
   }
 
-  // The outages of a dependency that had not ended at the point. Losing all instances is one.
+  // The outages of a dependency that had not ended at the point. Losing all instances is one, and
+  // so is losing the primary.
   std::vector<Outage> OutagesAtPoint(const Members::value_type& member, size_t seen) const {
     std::vector<Outage> outages = LastBurst(member, seen);
-    for (size_t i = seen; member.second.instances == 0 && i-- > 0 && tables_.Work(8).ok();) {
+    const bool is_empty = member.second.instances == 0;
+    const bool lacks_primary = member.second.has_failed_primary && !member.second.has_primary;
+    for (size_t i = seen; (is_empty || lacks_primary) && i-- > 0 && tables_.Work(8).ok();) {
       if (changes_[i]->service != member.first || changes_[i]->effect != Effect::kLeaves) continue;
+      if (!is_empty && !changes_[i]->of_primary) continue;
       outages.push_back({i});
       break;
     }
@@ -151,6 +159,17 @@ class Ranker {
     }
   }
 
+  // A stop-then-start deployment registers its version after the old one's check has failed. A
+  // version that ends the failure is a fix.
+  void FindRedeployment(const std::string& service, const std::vector<Outage>& burst, size_t from) {
+    if (std::ranges::count(burst, kOpen, &Outage::end) == 0) return;
+    for (size_t i = from; i < changes_.size() && times_[i] - times_[point_] <= kRedeployGap; ++i) {
+      if (changes_[i]->kind != "deployment" || changes_[i]->service != service) continue;
+      redeployment_ = i;
+      return;
+    }
+  }
+
   // Finds what is known to have worked: all that came before a new service's first passing check,
   // and the registration of each instance that has passed since.
   void FindSetUp(const std::string& service, const Member& member) {
@@ -185,7 +204,7 @@ class Ranker {
   }
 
   bool IsLate(size_t at) const {
-    return at > onset_ && changes_[at]->index > changes_[onset_]->index;
+    return at != redeployment_ && at > onset_ && changes_[at]->index > changes_[onset_]->index;
   }
 
   std::vector<Outage> Outages(const Members::value_type& member, size_t count) const {
@@ -203,7 +222,8 @@ class Ranker {
       if (change.effect == Effect::kArrives) continue;
       if (change.of_primary && change.effect == Effect::kRecovers) primary = change.instance;
       // Its successor was noticed first.
-      if (change.of_primary && !primary.empty() && primary != change.instance) continue;
+      const bool is_succeeded = change.of_primary && !primary.empty() && primary != change.instance;
+      if (is_succeeded && change.effect != Effect::kLeaves) continue;
       if (change.effect == Effect::kFails) {
         if (open.try_emplace(change.object, all.size()).second) all.push_back({i});
         // Schedulers register an instance and its checks in separate requests.
@@ -257,7 +277,10 @@ class Ranker {
     }
     if (!change.instance.empty() && !has_failed) score *= 0.4;
     if (change.time == Duration::zero()) score *= 0.5;
-    const Duration age = std::max(times_[onset_] - times_[candidate.at], Duration::zero());
+    // The later a redeployment, the likelier it is an attempted fix.
+    const Duration age = candidate.at == redeployment_
+                             ? 4 * (times_[candidate.at] - times_[point_])
+                             : std::max(times_[onset_] - times_[candidate.at], Duration::zero());
     // What changes all the time rarely breaks anything.
     return score / (1 + ToSeconds(age) / 60) * 4 /
            static_cast<double>(2 + std::max<size_t>(candidate.repeats, 2));
@@ -299,6 +322,7 @@ class Ranker {
     if (causes.size() == kCausesMax) return;
     const Duration age = std::chrono::abs(times_[point_] - times_[candidate.at]);
     if (candidate.at > point_ && age >= 1s) relation = "later, when its own check noticed";
+    if (candidate.at == redeployment_) relation = "after the previous version stopped";
     causes.emplace_back(change).why = absl::StrCat(
         change.time == Duration::zero() ? "some time"
         : age < 1s                      ? "under 1s"
@@ -312,6 +336,7 @@ class Ranker {
   const std::vector<const Change*>& changes_;
   std::vector<Duration> times_;  // by position, ascending; the last is the present
   size_t point_ = 0;
+  size_t redeployment_ = kOpen;   // a position
   std::set<std::string> failed_;  // instances and nodes
   std::set<std::string> broken_;  // dependencies that failed too
   std::set<size_t> failures_;     // the positions at which all these failed

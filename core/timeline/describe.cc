@@ -138,6 +138,7 @@ Change Describer::OfHealth(const catalog::HealthChange& row) const {
     out.effect = leaves ? Change::Effect::kLeaves : Change::Effect::kArrives;
     out.weight = leaves ? 0.9 : 0.3;
     out.affects_callers = leaves;
+    out.of_primary = row.was_primary;
     return out;
   }
   out.object += row.check + '\0';

@@ -14,11 +14,7 @@ std::optional<Foreign> FindForeign(const api::Node& node, const std::string& nam
   const bool has_slash = slash != std::string::npos;
   const std::string name_space = has_slash ? name.substr(0, slash) : name.substr(dot + 1);
   Foreign found = {.service = has_slash ? name.substr(slash + 1) : name.substr(0, dot)};
-  if (name_space == api::kDefaultNamespace) {
-    found.space = {std::shared_ptr<api::Node>(), &node.root};  // not owned
-  } else if (node.root.namespaces != nullptr) {
-    found.space = node.root.namespaces->Find(name_space);
-  }
+  found.space = api::FindNamespace(node.root, name_space);
   if (found.space == nullptr || found.service.empty()) return std::nullopt;
   return found;
 }

@@ -13,7 +13,6 @@
 #include "core/catalog/dependencies.h"
 #include "core/catalog/instances.h"
 #include "core/catalog/reader.h"
-#include "core/catalog/roles.h"
 #include "core/event/recipients.h"
 #include "core/kv/history/reader.h"
 #include "core/mesh/config/entry.h"
@@ -60,6 +59,7 @@ class Collector {
     std::vector<const Change*> ordered(all.begin(), all.end());
     for (const auto& [name, member] : members_) {
       if (member.distance > 0 && member.IsDown()) out_.failing.push_back(name);
+      out_.has_stale_dependency |= member.distance > 0 && !member.stale_node.empty();
     }
     if (!IsWhole()) {
       out_.instances = members_[out_.service].instances;
@@ -94,7 +94,7 @@ class Collector {
     for (const auto add :
          {&Collector::AddHealth, &Collector::AddRevisions, &Collector::AddVersions,
           &Collector::AddUnversioned, &Collector::AddEvents, &Collector::AddMilestones,
-          &Collector::AddAnomalies, &Collector::AddRuns}) {
+          &Collector::AddAnomalies, &Collector::AddRuns, &Collector::AddStaleMarks}) {
       room_ = kPerSourceMax;
       KONSUL_RETURN_IF_ERROR((this->*add)());
     }
@@ -192,26 +192,6 @@ class Collector {
     return status;
   }
 
-  absl::Status Count(const catalog::Service& instance, Member& member) {
-    bool is_healthy = true, has_roles = false;
-    for (const std::string& owner : {instance.id, std::string()}) {
-      KONSUL_ASSIGN_OR_RETURN(const auto checks,
-                              catalog::ListChecks(tables_, instance.node, owner));
-      for (const catalog::Check& check : checks) {
-        is_healthy &= check.status != catalog::kCritical;
-        has_roles |= catalog::HasRoles(check.type);
-      }
-    }
-    ++member.instances;
-    member.healthy += is_healthy ? 1 : 0;
-    if (has_roles) with_roles_.insert(state::ServiceNameKey(instance.name));
-    const absl::string_view role = has_roles ? catalog::RoleIn(instance.tags) : "";
-    if (role.empty() || role == catalog::kReplicaTag) return absl::OkStatus();
-    const bool works = is_healthy && role != catalog::kFailedPrimaryTag;
-    (works ? member.has_primary : member.has_failed_primary) = true;
-    return absl::OkStatus();
-  }
-
   // Finds the nodes, prefixes and dependencies of a member.
   absl::Status Visit(const std::string& name) {
     Member& member = members_[name];
@@ -231,7 +211,7 @@ class Collector {
       for (const auto each :
            absl::StrSplit(instance.meta[kPrefixesMeta], ',', absl::SkipWhitespace()))
         own(each);
-      return Count(instance, member);
+      return member.Count(tables_, instance);
     }));
     if (!has_prefixes) {
       for (const std::string& each : DefaultPrefixes(registered)) own(each);
@@ -282,6 +262,7 @@ class Collector {
       const auto member = members_.find(state::ServiceNameKey(row->service));
       if (member == members_.end() || !caller_.Sees(Resource::kNode, row->node)) return true;
       if (row->check.empty() && row->status == catalog::kDeregistered) {
+        member->second.has_failed_primary |= row->was_primary;
         const std::string node = state::NodePrefix(row->node);
         if (member->second.nodes.insert(node).second || left_.contains({member->first, node}))
           left_[{member->first, node}] = row->index;
@@ -379,8 +360,8 @@ class Collector {
               (api::IsRestricted(caller_) && !tables_.Get(Table::kServices, after.Key())))
             return true;
           const std::string name = state::ServiceNameKey(after.name);
-          KONSUL_ASSIGN_OR_RETURN(
-              Change change, Describer::OfService(revision, after, with_roles_.contains(name)));
+          const bool has_roles = members_.contains(name) && members_[name].has_roles;
+          KONSUL_ASSIGN_OR_RETURN(Change change, Describer::OfService(revision, after, has_roles));
           return Add(std::move(change), name);
         });
   }
@@ -524,6 +505,18 @@ class Collector {
     });
   }
 
+  absl::Status AddStaleMarks() {
+    for (const auto& [name, member] : members_) {
+      if (member.stale_node.empty()) continue;
+      Add({.index = member.stale_index,
+           .kind = "health",
+           .summary = absl::StrCat("the results of ", name, " on ", member.stale_node,
+                                   " have been stale since ", member.stale_since)},
+          name);
+    }
+    return absl::OkStatus();
+  }
+
   absl::Status AddMilestones() {
     KONSUL_ASSIGN_OR_RETURN(const auto milestones, ReadMilestones(tables_));
     for (const Milestone& each : milestones) {
@@ -553,7 +546,6 @@ class Collector {
   uint64_t old_index_ = 0;  // of a change before `since_`
   Timeline out_;
   Members members_;
-  std::set<std::string> with_roles_;  // the members that have a database check
   std::vector<Foreign> foreign_;
   std::set<std::string> named_;                               // how the instances spell these
   std::map<std::string, std::string, std::less<>> prefixes_;  // with their services

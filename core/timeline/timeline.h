@@ -83,6 +83,7 @@ struct Timeline {
   bool truncated = false;
   // The dependencies that are down now, in name order. Not part of the response.
   std::vector<std::string> failing = {};
+  bool has_stale_dependency = false;  // likewise
 
   static constexpr auto Fields() {
     using record::Field;

@@ -122,6 +122,68 @@ spec:
     instance h1 | half | passing
     run half | failed | has not recovered
 
+    # A credential is recognised by its name or its value.
+    # SERVICE | KEY | OLD VALUE
+    define rotated
+      PUT /v1/kv/$(1)/$(2) $(3)
+      healthy $(1) | $(steps)
+      PUT /v1/kv/$(1)/$(2) fresh
+      instance h1 | $(1) | critical
+      run $(1) | waiting | .*
+      instance h1 | $(1) | passing
+    end
+    rotated named | api_key | leaked
+    rotated linked | url | redis://:leaked@db
+
+    # A dependency's check notices its failure only after the rollback, which is then undone.
+    instance h2 | cache | passing
+    healthy hasty | $(steps) | cache
+    PUT /v1/kv/hasty/mode harmless
+    instance h1 | hasty | critical | cache
+    within 30s GET /v1/kv/hasty/mode?raw
+      == . good
+    instance h2 | cache | critical
+    within 8s GET /v1/kv/hasty/mode?raw
+      == . harmless
+    instance h2 | cache | passing
+    instance h1 | hasty | passing | cache
+
+    # The old version's check fails before the new version registers.
+    healthy restarted | $(steps)
+    PUT /v1/kv/restarted/mode harmless
+    sleep 5s
+    instance h1 | restarted | critical
+    sleep 3s
+    PUT /v1/catalog/register {"Node":"h1","Address":"192.0.2.1","Service":{"Service":"restarted","Meta":{"version":"2"}}}
+    run restarted | skipped | another version was deployed
+    GET /v1/timeline/restarted
+      ~ /Causes "Kind":"deployment"
+    instance h1 | restarted | passing
+
+    # The primary is deregistered while its replicas pass. Its owner is told.
+    healthy cart | $(steps) | db
+    PUT /v1/kv/cart/mode harmless
+    PUT /v1/catalog/register {"Node":"h3","Address":"192.0.2.1","Service":{"Service":"db","Tags":["primary"],"Meta":{"owner":"dba"}}}
+    PUT /v1/catalog/deregister {"Node":"h3"}
+    instance h1 | cart | critical | db
+    run cart | skipped | a dependency is failing
+    GET /v1/timeline/cart
+      == /Causes/0/Summary db on h3 was deregistered
+    instance h1 | cart | passing | db
+    PUT /v1/alert/rule/no-primary {"For":"0s"}
+    within 20s GET /v1/alerts
+      ~ . primary of db was deregistered[^}]*"Owner":"dba"
+    PUT /v1/alert/retire/db
+    within 20s GET /v1/alerts
+      !~ . no-primary
+
+    # A server that responds, but neither follows the primary nor accepts writes.
+    PUT /v1/alert/rule/replica-lag {"For":"0s"}
+    database h3 | passing | primary
+    database h4 | warning | failed-primary
+    within 20s GET /v1/alerts
+      ~ . db has lagging or stopped replicas
+
     # A sync's nodes are stale while nobody holds its lock, also after an election or a restore.
     PUT /v1/alert/rule/stale-results {"For":"0s"}
     for strict true | false
@@ -140,6 +202,16 @@ spec:
     stale 2 | "false"
     GET /v1/alerts
       ~ . The results of 2 nodes are stale
+    GET /v1/health/explain/synced
+      ~ . its results are stale
+    healthy blind | $(steps) | synced
+    PUT /v1/catalog/register {"Node":"h0","Address":"192.0.2.1","Service":{"Service":"synced"}}
+    PUT /v1/kv/blind/mode harmless
+    instance h1 | blind | critical | synced
+    run blind | skipped | results are stale
+    GET /v1/timeline/blind
+      ~ /Changes the results of synced on [a-z]+ have been stale
+    PUT /v1/catalog/deregister {"Node":"h0","ServiceID":"synced"}
     PUT /v1/session/create {"Node":"h0","NodeChecks":[]}
       let session /ID
     PUT /v1/kv/lock?acquire=$(session)

@@ -48,6 +48,7 @@ spec:
     - {name: secrets, type: secret-model}
     - {name: hoards, type: hoard-model}
     - {name: external, type: external-check}
+    - {name: syncs, type: sync-model}
     - {name: alerts, type: alert}
     - {name: incidents, type: incident}
     - {name: anomalies, type: anomaly}

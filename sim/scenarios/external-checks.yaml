@@ -8,7 +8,7 @@ spec:
   duration: 40s
   sim: {runs: 200, swarm: true}
   topology: {datacenters: [{name: dc1, servers: 3, agents: 2, clients: 0}]}
-  workload: [{name: external, type: external-check}]
+  workload: [{name: external, type: external-check}, {name: syncs, type: sync-model}]
   faults:
     - name: cut
       swarm: {weight: 2}

@@ -12,6 +12,7 @@
 #include "core/base/hash.h"
 #include "core/base/status.h"
 #include "core/catalog/roles.h"
+#include "core/catalog/stale.h"
 #include "core/record/json_view.h"
 #include "core/record/text.h"
 #include "net/http/client.h"
@@ -58,7 +59,7 @@ class ExternalWorkload final : public Workload {
       for (Database& each : databases_) each.state = (each.state + 1) % kRoles.size();
       for (size_t i = 0; i < databases_.size(); ++i) {
         while (Read(env, i).value_or("?") != kRoles[databases_[i].state] ||
-               absl::StrContains(last_read_, agent::kStaleSinceMeta)) {
+               absl::StrContains(last_read_, catalog::kStaleSinceMeta)) {
           KONSUL_RETURN_IF_ERROR(env.Sleep(500ms));
           if (env.clock.Now() < end) continue;
           context_.findings.Report(

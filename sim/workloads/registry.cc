@@ -45,6 +45,7 @@ WorkloadType Zones();
 WorkloadType Rotations();
 WorkloadType SecretModel();
 WorkloadType HoardModel();
+WorkloadType SyncModel();
 WorkloadType Encryption();
 WorkloadType GossipKeys();
 WorkloadType Calendar();
@@ -140,7 +141,8 @@ const std::vector<WorkloadType>& WorkloadTypes() {
                                                                DisabledFeatures(),
                                                                Applications(),
                                                                CopiedNodes(),
-                                                               HoardModel()};
+                                                               HoardModel(),
+                                                               SyncModel()};
   return *all;
 }
 

@@ -87,6 +87,17 @@ class Redis(DatabaseTest):
         )
         wait_until("no alert", lambda: not self.firing(), STARTUP)
 
+        # The old primary returns writable, until the Sentinel demotes it.
+        Program(self, self.need("redis-server"), "--bind", host, "--port", str(ports[0]), "--save", "",
+                "--dir", self.home("returned")).listening(host, ports[0])
+        path = "/v1/health/service/db"
+        wait_until("the doubt", lambda: b"may demote it" in self.server.api.request("GET", path).body)
+        wait_until(
+            "its demotion",
+            lambda: sorted(tags for _, tags in roles()) == [["primary"], ["replica"], ["replica"]],
+            STARTUP,
+        )
+
     def test_a_cluster(self):
         nodes = {
             (host, port): self.start(

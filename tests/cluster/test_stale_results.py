@@ -90,9 +90,16 @@ class Runners(StaleTest):
                 }
             ),
         )
+        api.request("PUT", "/v1/namespace", '{"Name": "team"}')
+        self.shorten_rule(api, "?ns=team")
+        check = {"Name": "c", "ServiceID": "own", "Definition": {"Redis": redis.address, "Interval": "1s"}}
+        own = {"Node": "kept", "SkipNodeUpdate": True, "Service": {"Service": "own"}, "Check": check}
+        api.request("PUT", "/v1/catalog/register?ns=team", json.dumps(own))
+        wait_until("the team's result", lambda: self.instances(api, "own", "?ns=team&passing"))
         runner.stop()
         self.external(api, "never", {"Redis": redis.address})  # Another program may run this check.
         wait_until("the alert", lambda: "2 nodes are stale. No agent runs" in self.alerts(api), 60)
+        wait_until("the team's alert", lambda: "1 node are stale" in self.alerts(api, "?ns=team"), 60)
         wait_until("the marks", lambda: self.stale(api, "db") == ["kept", "strict"], 60)
         self.assertEqual(list(self.instances(api, query="?passing")), ["kept"])
         self.agent(cluster, flag)

@@ -47,6 +47,9 @@ class Redis final : public Protocol {
     if (IsOutOfMemory()) return Standing{Role::kFailedPrimary, "it has reached maxmemory"};
     if (Info("min_slaves_good_slaves") == "0")
       return Standing{Role::kFailedPrimary, "it has no replica for min-replicas-to-write"};
+    KONSUL_ASSIGN_OR_RETURN(const bool awaits_demotion, MayAwaitDemotion());
+    if (awaits_demotion)
+      return Standing{Role::kFailedPrimary, "it has restarted, and a Sentinel may demote it"};
     const bool is_one_of_several = IsInCluster() || role == "active-replica";
     return Standing{is_one_of_several ? Role::kMultiPrimary : Role::kPrimary, warning};
   }
@@ -112,6 +115,19 @@ class Redis final : public Protocol {
                                       Number("current_eviction_exceeded_time") > 1000);
   }
 
+  // After a failover, the old primary starts as a primary without replicas. The Sentinels take
+  // about ten seconds to demote it, which discards what was written meanwhile.
+  absl::StatusOr<bool> MayAwaitDemotion() {
+    constexpr uint64_t kDemotionSecondsMax = 30;
+    if (Number("uptime_in_seconds") >= kDemotionSecondsMax || Number("connected_slaves") > 0 ||
+        Number("pubsub_channels") == 0)
+      return false;
+    const absl::StatusOr<std::string> channel = Call({"PUBSUB", "CHANNELS", "__sentinel__:hello"});
+    if (absl::IsFailedPrecondition(channel.status())) return false;
+    KONSUL_RETURN_IF_ERROR(channel.status());
+    return !channel->empty();
+  }
+
   // Returns a warning or nothing. A node without a majority responds to PING, but serves no key.
   absl::StatusOr<std::string> CheckCluster() {
     if (!IsInCluster()) return "";
@@ -167,14 +183,20 @@ class Redis final : public Protocol {
     return absl::OkStatus();
   }
 
-  // For commands that return a string.
+  // For commands that return a string, or a list of at most one.
   absl::StatusOr<std::string> Call(std::initializer_list<absl::string_view> words) {
     std::string request = absl::StrCat("*", words.size(), "\r\n");
     for (const absl::string_view word : words) {
       absl::StrAppend(&request, "$", word.size(), "\r\n", word, "\r\n");
     }
     KONSUL_RETURN_IF_ERROR(Write(request));
-    KONSUL_ASSIGN_OR_RETURN(const std::string kind, Read(1));
+    KONSUL_ASSIGN_OR_RETURN(std::string kind, Read(1));
+    if (kind == "*") {
+      KONSUL_ASSIGN_OR_RETURN(const std::string items, ReadLine());
+      if (items == "0") return "";
+      if (items != "1") return Foreign(kind + items);
+      KONSUL_ASSIGN_OR_RETURN(kind, Read(1));
+    }
     if (!absl::StrContains("+-$", kind)) return Foreign(kind);
     KONSUL_ASSIGN_OR_RETURN(const std::string line, ReadLine());
     // The text of this error quotes the start of the arguments.

@@ -215,7 +215,9 @@ absl::StatusOr<std::string> WhyUseless(const api::Node& node, const api::FrozenT
   KONSUL_ASSIGN_OR_RETURN(const timeline::Timeline found,
                           timeline::Read(node, tables, {}, {service, timeline::kCauseAgeMax, 0}));
   // The run's readers may not be allowed to read which one.
-  return found.failing.empty() ? "" : "a dependency is failing; see konsulctl timeline";
+  if (!found.failing.empty()) return "a dependency is failing; see konsulctl timeline";
+  return found.has_stale_dependency ? "a dependency's results are stale; see konsulctl timeline"
+                                    : "";
 }
 
 absl::StatusOr<std::string> DescribeRecovery(const api::Node& node, const api::FrozenTables& tables,
@@ -300,6 +302,11 @@ absl::Status ChooseChange(const api::Node& node, const api::FrozenTables& tables
                                    " before the failure");
   if (alert == nullptr) return absl::OkStatus();
   if (now - failed > 1h) return FailedPreconditionError("the failure began over an hour ago");
+  const auto is_redeployment = [&](const Change& each) {
+    return each.kind == "deployment" && found.failure.ongoing && each.index > found.failure.index;
+  };
+  if (std::ranges::any_of(found.causes, is_redeployment))
+    return FailedPreconditionError("another version was deployed as the failure began");
   KONSUL_RETURN_IF_ERROR(RefuseRepetition(tables, run));
   return chooser.CheckSafe(cause);
 }

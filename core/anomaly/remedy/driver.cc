@@ -17,7 +17,8 @@ namespace {
 
 constexpr Duration kSteady = 3s;            // for which a verification must hold
 constexpr Duration kBetweenRestarts = 15s;  // for checks to notice a failure
-constexpr Duration kLateWrite = 5s;         // of an earlier leader
+constexpr Duration kDiagnosisPause = 2s;
+constexpr Duration kLateWrite = 5s;  // of an earlier leader
 
 class Driver {
  public:
@@ -77,14 +78,7 @@ class Driver {
     if (last().status == kFailed) return AfterFailure();
     const Step& step = *run_.current();
     if (last().status == kUndoing || step.action == kRollback || step.action == kCall) return Act();
-    if (step.action == kVerify) {
-      KONSUL_ASSIGN_OR_RETURN(const Verdict verdict, Assess(node_, run_));
-      const std::string& lacks = verdict.problem;
-      if (!lacks.empty()) unverified_ = node_.env.clock.Now();
-      if (node_.env.clock.Now() - unverified_ >= kSteady) return Record(last().step, kDone);
-      return lacks.empty() || elapsed() < step.Time() ? absl::OkStatus()
-                                                      : Record(last().step, kFailed, lacks);
-    }
+    if (step.action == kVerify) return Verify(step);
     if (elapsed() < step.Time() + (last().status == kClaimed ? kLateWrite : 0s))
       return absl::OkStatus();
     if (step.Holds()) return Record(last().step, kDone);
@@ -92,6 +86,26 @@ class Driver {
     return Record(last().step, kFailed,
                   last().status == kClaimed ? "the agent reported no result"
                                             : "no agent took it; see restart_commands");
+  }
+
+  absl::Status Verify(const Step& step) {
+    KONSUL_ASSIGN_OR_RETURN(const Verdict verdict, Assess(node_, run_));
+    const Instant now = node_.env.clock.Now();
+    if (verdict.problem.empty()) {
+      // A process in a crash loop is healthy for a while after each restart.
+      const Duration steady =
+          HasRun(kRestart) ? std::clamp(step.Time() / 2, kSteady, kBetweenRestarts) : kSteady;
+      return now - unverified_ >= steady ? Record(last().step, kDone) : absl::OkStatus();
+    }
+    unverified_ = now;
+    if (elapsed() >= step.Time()) return Record(last().step, kFailed, verdict.problem);
+    if (!HasRun(kRollback) || now < next_diagnosis_) return absl::OkStatus();
+    // A dependency's check may notice its failure only after the rollback, which was then in vain.
+    next_diagnosis_ = now + kDiagnosisPause;
+    KONSUL_ASSIGN_OR_RETURN(
+        const std::string why,
+        WhyUseless(node_, api::FrozenTables(node_.long_reads, node_.store), run_.service));
+    return why.empty() ? absl::OkStatus() : Record(last().step, kFailed, why);
   }
 
   // Without a final `verify`, a repair still has to work, but is not undone.
@@ -188,6 +202,7 @@ class Driver {
       unverified_;        // when the last event was first seen, and a verification last failed
   uint64_t acts_at_ = 0;  // the index of the last event that this driver stored, until it acts
   std::optional<absl::Status> result_;  // of that action, until it is stored
+  Instant next_diagnosis_ = Instant::Past();
   bool advanced_ = false;
 };
 

@@ -3,15 +3,14 @@
 #include <algorithm>
 #include <set>
 
-#include "absl/strings/ascii.h"
 #include "core/anomaly/prometheus.h"
 #include "core/anomaly/remedy/actions.h"
 #include "core/anomaly/remedy/cause.h"
+#include "core/anomaly/remedy/secrets.h"
 #include "core/api/namespaces.h"
 #include "core/api/optional.h"
 #include "core/browse/summaries.h"
 #include "core/catalog/reader.h"
-#include "core/kv/secrets.h"
 #include "core/state/keys.h"
 
 namespace konsul::remedy {
@@ -60,22 +59,12 @@ absl::Status ChooseInstances(const api::Node& node, const api::FrozenTables& tab
   return why.empty() ? absl::OkStatus() : FailedPreconditionError(why);
 }
 
-// Its old value may have been revoked.
-bool IsSecret(const kv::SecretPrefixes& secrets, const std::string& key) {
-  constexpr const char* kWords[] = {"passw", "secret", "token", "credential"};
-  const std::string name = absl::AsciiStrToLower(key.substr(key.rfind('/') + 1));
-  return secrets.Hides(key) ||
-         std::ranges::any_of(kWords, [&](const char* word) { return name.contains(word); });
-}
-
 // Adds an approval before the rollback of a secret, unless the policy has one there.
-absl::Status RequireApproval(const state::ReadTxn& tables, Run& run) {
-  KONSUL_ASSIGN_OR_RETURN(const kv::SecretPrefixes secrets, kv::SecretPrefixes::Read(tables));
+absl::Status RequireApproval(const api::FrozenTables& tables, Run& run) {
   const auto rollback = std::ranges::find(run.steps, kRollback, &Step::action);
-  if (std::ranges::find(run.steps, kApproval, &Step::action) > rollback &&
-      std::ranges::any_of(run.keys, [&](const auto& key) { return IsSecret(secrets, key); })) {
-    run.steps.insert(rollback, {kApproval});
-  }
+  if (std::ranges::find(run.steps, kApproval, &Step::action) < rollback) return absl::OkStatus();
+  KONSUL_ASSIGN_OR_RETURN(const bool is_secret, RestoresSecret(tables, run));
+  if (is_secret) run.steps.insert(rollback, {kApproval});
   return absl::OkStatus();
 }
 
