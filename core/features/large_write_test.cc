@@ -49,7 +49,7 @@ struct World : MachineWorld {
   }
   size_t Alive() const { return Rows(Table::kSessions) + Rows(Table::kSessionKeys); }
   void SweepAll() {
-    for (int i = 0; i < 10 && Rows(session::Remainder::kTable) > 0; ++i) {
+    for (int i = 0; i < 20 && Rows(session::Remainder::kTable) > 0; ++i) {
       EXPECT_EQ(Contradiction(*store().Read()), "");
       Apply(session::Sweep());
     }
@@ -65,6 +65,7 @@ TEST(LargeWrite, ASessionEndsAtOnceAndLosesItsLocksInSteps) {
   EXPECT_THAT(world.Say(kv::Op{Verb::kLock, "k", "", 0, 0, World::Id(1)}), HasSubstr("invalid"));
   EXPECT_EQ(world.Rows(Table::kSessionKeys), kEndedPerCommand + 1);
   EXPECT_EQ(world.Say(session::Destroy{World::Id(1)}), "no");
+  world.SweepAll();
   EXPECT_EQ(world.Say(session::Destroy{World::Id(1)}), "ok");
   EXPECT_EQ(world.Alive() + world.Rows(session::Remainder::kTable), 0U);
   EXPECT_EQ(world.Rows(Table::kLockDelays), 2 * kEndedPerCommand + 1);

@@ -209,12 +209,14 @@ Answer PutOne(Call& call) {
 
 // Deletes parts of a tree until one command can delete the rest. Returns whether any was deleted.
 absl::StatusOr<bool> ShrinkTree(const Call& call, Delete command) {
+  constexpr Duration kPauseForOthers = 5ms;
   if (state::LevelOf(*call.node.store.Read()) < state::kLevelShares) return false;
   command.part = true;
   for (bool has_shrunk = false;; has_shrunk = true) {
     command.asked = OriginOfWrite(call).time;
     KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, api::Execute(call, command));
     if (!outcome.success) return has_shrunk;
+    KONSUL_RETURN_IF_ERROR(call.node.env.Sleep(kPauseForOthers));
   }
 }
 

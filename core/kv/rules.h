@@ -24,7 +24,7 @@ std::string InvalidSession(absl::string_view id);
 
 // The recorded or locked keys that one command deletes with trees, while other writes wait. A
 // transaction gets more, because it cannot be divided into parts.
-inline constexpr size_t kTreeRowsMax = 16'384, kTxnTreeRowsMax = 131'072, kTreePartKeys = 1024;
+inline constexpr size_t kTreeRowsMax = 16'384, kTxnTreeRowsMax = 131'072, kTreePartKeys = 256;
 
 state::OutcomeOr Apply(state::Effects& effects, const Put& put);
 state::OutcomeOr Apply(state::Effects& effects, const Delete& del);

@@ -35,6 +35,7 @@ constexpr size_t kChecksMax = 1024;
 constexpr Duration kTtlMax = 24h;
 constexpr Duration kLockDelayMax = 60s;
 constexpr Duration kLockDelayDefault = 15s;
+constexpr Duration kSweepPollInterval = 100ms;
 // Users write 5 and mean seconds, though numbers are nanoseconds.
 constexpr Duration kSurelySeconds(1000);
 
@@ -203,6 +204,7 @@ Answer DestroySession(Call& call) {
     KONSUL_ASSIGN_OR_RETURN(const state::Outcome all_released,
                             api::Execute(call, Destroy{std::string(call.rest)}));
     if (all_released.success) return api::BoolReply(call.request, true);
+    KONSUL_RETURN_IF_ERROR(call.node.env.Sleep(kSweepPollInterval));
   }
 }
 

@@ -20,7 +20,7 @@ struct Feature : api::Feature {
   static constexpr std::array kLeaderTasks = {
       api::LeaderTask{.name = "session-sweep",
                       .make = &api::Repeating<&SweepRemainders>,
-                      .interval = 10ms,
+                      .interval = 5ms,
                       .used_by = {{{Remainder::kTable}}},
                       .level = Sweep::kLevel,
                       .scoped = true}};

@@ -33,6 +33,7 @@ using state::Table;
 // triggers of one command do not share an Effects object in a namespace.
 constexpr absl::string_view kMetaEnded = "kv.sessions.ended";
 
+constexpr size_t kEndedPerSweep = 256;  // a few milliseconds of work
 // Leaving this many checks takes a session about as long as losing one lock.
 constexpr size_t kChecksPerLock = 8;
 
@@ -99,6 +100,10 @@ absl::Status End(Effects& effects, const Session& session, size_t& budget) {
   return is_all ? absl::OkStatus() : Store(effects, locks);
 }
 
+absl::Status EndOne(Effects& effects, const Session& session) {
+  return WithBudget(effects, [&](size_t& budget) { return End(effects, session, budget); });
+}
+
 // The ID of the first session from `sessions.next` on; empty without one.
 std::string NextSession(const Effects& effects, const Remainder& sessions) {
   std::string id;
@@ -137,7 +142,7 @@ absl::Status EndAll(Effects& effects, Table index, const std::string& prefix) {
 }
 
 // Works on a stored remainder.
-absl::Status Continue(Effects& effects, Remainder rest, size_t& budget) {
+absl::Status Continue(Effects& effects, Remainder rest, size_t budget) {
   KONSUL_ASSIGN_OR_RETURN(const bool is_all, rest.index == Table::kSessionKeys
                                                  ? LoseKeys(effects, rest, budget)
                                                  : EndSessions(effects, rest, budget));
@@ -195,11 +200,7 @@ OutcomeOr Apply(Effects& effects, const Create& create) {
 
 OutcomeOr Apply(Effects& effects, const Destroy& destroy) {
   KONSUL_ASSIGN_OR_RETURN(const auto session, Find(effects.read(), destroy.id));
-  KONSUL_ASSIGN_OR_RETURN(const auto locks, FindLocksLeft(effects.read(), destroy.id));
-  if (!session && !locks) return Outcome::Done();
-  KONSUL_RETURN_IF_ERROR(WithBudget(effects, [&](size_t& budget) {
-    return session ? End(effects, *session, budget) : Continue(effects, *locks, budget);
-  }));
+  if (session) KONSUL_RETURN_IF_ERROR(EndOne(effects, *session));
   KONSUL_ASSIGN_OR_RETURN(const auto left, FindLocksLeft(effects.read(), destroy.id));
   return left ? Outcome::No() : Outcome::Done();
 }
@@ -222,8 +223,7 @@ OutcomeOr Apply(Effects& effects, const Expire& expire) {
     if (!renewed) continue;
     const bool renewed_since = state::DecodeU64(*renewed) != each.renewed;
     if (renewed_since && !mutation::On(Mutation::kExpireIgnoresRenewal)) continue;
-    KONSUL_RETURN_IF_ERROR(
-        WithBudget(effects, [&](size_t& budget) { return End(effects, *session, budget); }));
+    KONSUL_RETURN_IF_ERROR(EndOne(effects, *session));
   }
   for (const Expire::EndedLockDelay& each : expire.lock_delays) {
     KONSUL_ASSIGN_OR_RETURN(const auto delay, kv::FindLockDelay(effects.read(), each.key));
@@ -237,12 +237,10 @@ OutcomeOr Apply(Effects& effects, const Sweep&) {
   std::vector<Remainder> all;  // a scan does not survive a write
   KONSUL_RETURN_IF_ERROR(state::ScanRows<Remainder>(effects.read(), "", [&](Remainder rest) {
     all.push_back(std::move(rest));
-    return all.size() < kEndedPerCommand;
+    return all.size() < kEndedPerSweep;
   }));
-  for (Remainder& rest : all) {
-    size_t budget = kEndedPerCommand / all.size();
-    KONSUL_RETURN_IF_ERROR(Continue(effects, std::move(rest), budget));
-  }
+  for (Remainder& rest : all)
+    KONSUL_RETURN_IF_ERROR(Continue(effects, std::move(rest), kEndedPerSweep / all.size()));
   return Outcome::Done();
 }
 

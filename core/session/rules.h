@@ -21,7 +21,7 @@
 namespace konsul::session {
 
 state::OutcomeOr Apply(state::Effects& effects, const Create& create);
-// Done also when there is none. No while locks of it remain; repeating the command releases more.
+// Done also when there is none. No while Sweep has yet to release some of its locks.
 state::OutcomeOr Apply(state::Effects& effects, const Destroy& destroy);
 // No when there is none.
 state::OutcomeOr Apply(state::Effects& effects, const Renew& renew);

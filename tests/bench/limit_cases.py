@@ -221,15 +221,26 @@ def locks(site: Site) -> Load:
     return destroy
 
 
-@case("Trees that history records are deleted: 200,000 keys, and 131,072 in a transaction")
-def trees(site: Site) -> Load:
+def record_tree(site: Site, count: int) -> None:
     site.call("PUT", "/v1/history/rules?prefix=t/&ns=first", {})
-    add_keys(site, "t/a/", 200_000, 10, "first")
-    add_keys(site, "t/b/", 131_072, 10, "first")
+    add_keys(site, "t/", count, 10, "first")
+
+
+@case("A tree of 200,000 keys that history records is deleted")
+def tree(site: Site) -> Load:
+    record_tree(site, 200_000)
 
     def delete() -> None:
-        site.call("DELETE", "/v1/kv/t/a/?recurse&ns=first")
-        site.call("PUT", "/v1/txn?ns=first", [{"KV": {"Verb": "delete-tree", "Key": "t/b/"}}])
+        site.call("DELETE", "/v1/kv/t/?recurse&ns=first")
+    return delete
+
+
+@case("A transaction deletes a tree of 131,072 keys that history records")
+def txn_tree(site: Site) -> Load:
+    record_tree(site, 131_072)
+
+    def delete() -> None:
+        site.call("PUT", "/v1/txn?ns=first", [{"KV": {"Verb": "delete-tree", "Key": "t/"}}])
     return delete
 
 
