@@ -21,6 +21,7 @@ absl::StatusOr<std::unique_ptr<Api>> OtherCluster(const Api& api, const flags::P
 
 // The objects that were not copied, each with the reason. They do not stop the others.
 using Refused = std::map<std::string, std::string>;
+std::string DescribeRefused(const Refused& refused);  // one line for each
 
 // The source's config entries and intentions, ready to be written, in the order of mesh::Kinds().
 // Adds unreadable lists to `refused`, and a line for each omitted field to `notes`. Suspends.
