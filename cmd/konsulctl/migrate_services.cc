@@ -149,9 +149,7 @@ class Registrar {
     for (const auto& [id, check] : kept_.checks) {
       if (kept_.services.contains(check.service_id)) continue;  // went with its service
       if (!check.definition.empty()) {
-        KONSUL_RETURN_IF_ERROR(Put("/v1/agent/check/register", As(check.token), check.definition,
-                                   "Registered check: ", id)
-                                   .status());
+        KONSUL_RETURN_IF_ERROR(Register("check", id, check.definition, check.token).status());
       } else if (!check.service_id.empty()) {
         KONSUL_RETURN_IF_ERROR(Maintain(check.service_id, check));
       }
@@ -161,14 +159,32 @@ class Registrar {
     if (!kept_.problems.empty()) {
       outcome.error = absl::StrCat("Error! ", absl::StrJoin(kept_.problems, "\nError! "));
     }
+    if (!without_token_.empty()) {
+      outcome.AddNote(
+          absl::StrCat("Warning: these stay out of the catalog until their tokens exist, as "
+                       "after konsulctl snapshot restore: ",
+                       absl::StrJoin(without_token_, ", ")));
+    }
     return outcome;
   }
 
  private:
   // The agent keeps the token of a registration, so it must be the owner's and not the operator's.
-  static std::vector<http::QueryParameter> As(const std::string& token) {
-    if (token.empty()) return {};
-    return {{"token", token}};
+  // Before the restore of Consul's snapshot, that token does not exist.
+  absl::StatusOr<bool> Register(const char* kind, const std::string& id,
+                                boost::json::object definition, const std::string& token) {
+    const std::string path = absl::StrCat("/v1/agent/", kind, "/register");
+    const std::string what = absl::StrCat("Registered ", kind, ": ");
+    if (token.empty()) return Put(path, {}, definition, what.c_str(), id);
+    const std::vector<http::QueryParameter> as_owner = {{"token", token}};
+    KONSUL_ASSIGN_OR_RETURN(const http::Response self,
+                            api_.Send({.path = "/v1/acl/token/self", .query = as_owner}));
+    if (self.status != 403) return Put(path, as_owner, definition, what.c_str(), id);
+    definition["Token"] = token;
+    KONSUL_ASSIGN_OR_RETURN(const bool done,
+                            Put(path, {{"own-token", ""}}, definition, what.c_str(), id));
+    if (done) without_token_.push_back(id);
+    return done;
   }
 
   // The IDs in an answer.
@@ -194,8 +210,7 @@ class Registrar {
     }
     if (!checks.empty()) service["Checks"] = std::move(checks);
     KONSUL_ASSIGN_OR_RETURN(const bool done,
-                            Put("/v1/agent/service/register", As(kept_.service_tokens[id]), service,
-                                "Registered service: ", id));
+                            Register("service", id, std::move(service), kept_.service_tokens[id]));
     return done && maintenance != nullptr ? Maintain(id, *maintenance) : absl::OkStatus();
   }
 
@@ -228,6 +243,7 @@ class Registrar {
   Api& api_;
   Kept kept_;
   std::string out_;
+  std::vector<std::string> without_token_;  // IDs of services and checks
 };
 
 absl::StatusOr<Outcome> RunServices(Api& api, const flags::Parsed& parsed) {

@@ -6,6 +6,8 @@
 #include "core/agent/proxy.h"
 #include "core/base/status.h"
 #include "core/catalog/access.h"
+#include "core/record/json_reader.h"
+#include "core/record/json_view.h"
 
 namespace konsul::agent {
 namespace {
@@ -48,6 +50,18 @@ absl::Status RequireSidecar(api::Call& call, const Registration& parent) {
   return status;
 }
 
+// The token with which the agent syncs a registration. With `?own-token` it is the one in the body,
+// which may not exist until a snapshot is restored.
+absl::StatusOr<std::string> SyncTokenOf(api::Call& call) {
+  if (!call.request.HasQuery("own-token")) return api::TokenOf(call.request);
+  KONSUL_RETURN_IF_ERROR(call.caller.Require(api::Resource::kAgent, AgentOf(call).state().node(),
+                                             api::Access::kWrite));
+  KONSUL_ASSIGN_OR_RETURN(const boost::json::value body, record::ParseJson(call.request.body));
+  std::string token = record::JsonView(body).Option("Token").Text();
+  if (token.empty()) return absl::InvalidArgumentError("own-token needs a Token in the body");
+  return token;
+}
+
 }  // namespace
 
 Agent& AgentOf(api::Call& call) {
@@ -84,13 +98,13 @@ absl::Status RequireOwner(api::Call& call, absl::string_view service_id, api::Ac
 
 absl::Status Admit(api::Call& call, Registration& registration) {
   KONSUL_RETURN_IF_ERROR(RequireWrite(call, registration));
-  registration.token = api::TokenOf(call.request);
+  KONSUL_ASSIGN_OR_RETURN(registration.token, SyncTokenOf(call));
   return registration.sidecar.empty() ? absl::OkStatus() : RequireSidecar(call, registration);
 }
 
 absl::Status Admit(api::Call& call, CheckDefinition& check) {
   KONSUL_RETURN_IF_ERROR(RequireOwner(call, check.service_id, api::Access::kWrite));
-  check.token = api::TokenOf(call.request);
+  KONSUL_ASSIGN_OR_RETURN(check.token, SyncTokenOf(call));
   return RequireReplaced(call, AgentOf(call).state(), check);
 }
 

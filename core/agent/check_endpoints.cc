@@ -136,6 +136,7 @@ api::Endpoints CheckEndpoints() {
        .about = "Register a local node or service check.",
        .needs = api::kServiceWrite,
        .handler = &Register,
+       .parameters = {"own-token"},
        .records = {{"CheckDefinition", &record::Describe<CheckDefinition>}}},
       {.method = "PUT",
        .path = "/v1/agent/check/deregister/{id}",

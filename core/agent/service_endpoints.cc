@@ -203,7 +203,7 @@ api::Endpoints ServiceEndpoints() {
        .about = "Register a local service and its checks.",
        .needs = api::kServiceWrite,
        .handler = &Register,
-       .parameters = {"replace-existing-checks"}},
+       .parameters = {"replace-existing-checks", "own-token"}},
       {.method = "PUT",
        .path = "/v1/agent/service/deregister/{id}",
        .name = "agentServiceDeregister",

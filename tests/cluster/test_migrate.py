@@ -9,6 +9,7 @@ import subprocess
 import threading
 import unittest
 
+from acl_support import AclTest, Client
 from harness import BIN, ClusterTest, wait_until
 
 
@@ -146,6 +147,76 @@ class Migrate(ClusterTest):
             copying.terminate()
 
 
+class Follow(ClusterTest):
+    """Applications that have moved write to the new cluster, while the others write to the old one."""
+
+    def setUp(self):
+        super().setUp()
+        self.there, self.here = self.single(), self.single()
+        for server in (self.there, self.here):
+            wait_until("a leader", server.api.leader)
+        self.errors, self.rounds = pathlib.Path(self.directory, "errors"), 0
+
+    def follow(self):
+        with self.errors.open("w") as errors:
+            follower = subprocess.Popen([BIN + "/konsulctl", "migrate", "copy", "-follow", "-delete",
+                                         f"-from={self.there.host}", f"-http-addr={self.here.host}"],
+                                        stdout=subprocess.DEVNULL, stderr=errors)
+        self.addCleanup(follower.wait)
+        self.addCleanup(follower.kill)
+        self.catch_up()
+        return follower
+
+    def catch_up(self):
+        for _ in range(2):  # The first round is complete once the second has begun.
+            self.rounds += 1
+            self.there.put("round", b"%d" % self.rounds)
+            wait_until("the next round", lambda: self.here.get("round") == b"%d" % self.rounds)
+
+    def test_writes_deletions_and_locks_here_are_kept_also_after_a_restart(self):
+        keys = ("written", "deleted", "locked", "followed", "removed", "revived")
+        for key in keys:
+            self.there.put(key, b"old")
+        self.here.put("own", b"here")
+        follower = self.follow()
+        session = self.here.api.request("PUT", "/v1/session/create").json()["ID"]
+        self.assertTrue(self.here.put("locked", b"old", f"?acquire={session}"))
+        self.here.api.request("DELETE", "/v1/kv/deleted")
+        for key in ("written", "revived"):
+            self.here.put(key, b"here")
+        for value in (b"new", b"newer"):
+            for key in keys:
+                self.there.put(key, value)
+            for key in ("removed", "revived"):
+                self.there.api.request("DELETE", f"/v1/kv/{key}")
+            if follower.poll() is not None:
+                follower = self.follow()
+            self.catch_up()
+            self.assertEqual([self.here.get(key) for key in (*keys, "own")],
+                             [b"here", None, b"old", value, None, b"here", b"here"])
+            for key in ("written", "deleted", "locked"):
+                self.assertEqual(self.errors.read_text().count(
+                    f"key {key} is not followed, because it {'is' if key == 'locked' else 'was'} {key} here"), 1)
+            follower.kill()
+            follower.wait()
+        self.here.put("written", b"newer")
+        self.follow()
+        self.there.put("written", b"agreed")
+        self.catch_up()
+        self.assertEqual(self.here.get("written"), b"agreed")
+
+    def test_no_concurrent_write_is_lost(self):
+        keys = [f"k/{n}" for n in range(100)]
+        for key in keys:
+            self.there.put(key, b"0")
+        self.follow()
+        for key in keys:
+            self.there.put(key, b"there")
+            self.here.put(key, b"here")
+        self.catch_up()
+        self.assertEqual({self.here.get(key) for key in keys}, {b"here"})
+
+
 class MigrateServices(ClusterTest):
     """What Consul's agent keeps in its data directory, as version 1.7.3 writes it."""
 
@@ -233,6 +304,25 @@ class MigrateServices(ClusterTest):
         code, _, errors = self.migrate()
         self.assertEqual(code, 1)
         self.assertIn("is it the data_dir of a Consul agent?", errors)
+
+
+class ServicesBeforeTheRestore(AclTest):
+    def test_a_service_waits_for_its_own_token(self):
+        self.secured(size=1)
+        secret, kept = "33333333-3333-4333-8333-333333333333", pathlib.Path(self.directory, "consul")
+        (kept / "services").mkdir(parents=True)
+        (kept / "services/api").write_text(json.dumps({"Token": secret, "Service": {"Service": "api"}}))
+        result = self.root.ctl("migrate", "services", str(kept))
+        self.assertEqual((result.returncode, result.stdout), (0, "Registered service: api\n"))
+        self.assertIn("stay out of the catalog until their tokens exist", result.stderr)
+        self.assertIn("api", self.root.get("/v1/agent/services"))
+        self.assertNotIn("api", self.root.get("/v1/catalog/services"))
+        self.root.put("/v1/acl/token", {"SecretID": secret, "ServiceIdentities": [{"ServiceName": "api"}]})
+        wait_until("the sync", lambda: "api" in self.root.get("/v1/catalog/services"), 90)
+
+        path, owner = "/v1/agent/service/register?own-token", Client(self.root.node, secret)
+        self.assertEqual(owner.request("PUT", path, {"Name": "api", "Token": "other"}).status, 403)
+        self.assertEqual(self.root.request("PUT", path, {"Name": "api"}).status, 400)
 
 
 if __name__ == "__main__":
