@@ -1,5 +1,6 @@
 """disable_features, stalls and the reasons of elections, on real processes."""
 
+import concurrent.futures
 import json
 import pathlib
 import re
@@ -76,14 +77,17 @@ class Stalls(ClusterTest):
             return reply.json()
         wait_until("the namespace", lambda: server.api.request(
             "PUT", "/v1/namespace", '{"Name": "team"}').status == 200)
-        for batches in (512, 1024, 2048, 4096):  # until it takes over a second on this machine
-            session = put("session/create")["ID"]
-            for batch in range(batches):
-                put("txn", [{"KV": {"Verb": "lock", "Key": f"{batches}/{batch}/{n}", "Session": session}}
-                            for n in range(128)])
-            put(f"session/destroy/{session}")
-            if "a large write" in server.log():
-                break
+        self.assertEqual(server.api.request("PUT", "/v1/history/rules?prefix=&ns=team", "{}").status, 200)
+        for batch in range(1024):
+            put("txn", [{"KV": {"Verb": "set", "Key": f"{batch}/{n}"}} for n in range(128)])
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            deletion = pool.submit(put, "txn", [{"KV": {"Verb": "delete-tree", "Key": ""}}])
+            while not concurrent.futures.wait([deletion], timeout=0.2).done:
+                server.signal(signal.SIGSTOP)  # so that it takes over a second on any machine
+                time.sleep(1)
+                server.signal(signal.SIGCONT)
+                time.sleep(1)
+            deletion.result()
         self.assertRegex(server.log(), "a large write has delayed all other requests: namespace=team ")
 
     def test_an_election_names_its_reason(self):
