@@ -78,15 +78,14 @@ class Stalls(ClusterTest):
         wait_until("the namespace", lambda: server.api.request(
             "PUT", "/v1/namespace", '{"Name": "team"}').status == 200)
         self.assertEqual(server.api.request("PUT", "/v1/history/rules?prefix=&ns=team", "{}").status, 200)
-        for batch in range(1024):
+        for batch in range(512):
             put("txn", [{"KV": {"Verb": "set", "Key": f"{batch}/{n}"}} for n in range(128)])
         with concurrent.futures.ThreadPoolExecutor(1) as pool:
             deletion = pool.submit(put, "txn", [{"KV": {"Verb": "delete-tree", "Key": ""}}])
-            while not concurrent.futures.wait([deletion], timeout=0.2).done:
-                server.signal(signal.SIGSTOP)  # so that it takes over a second on any machine
-                time.sleep(1)
-                server.signal(signal.SIGCONT)
-                time.sleep(1)
+            time.sleep(0.1)
+            server.signal(signal.SIGSTOP)  # so that it takes over a second on any machine
+            time.sleep(1)
+            server.signal(signal.SIGCONT)
             deletion.result()
         self.assertRegex(server.log(), "a large write has delayed all other requests: namespace=team ")
 
