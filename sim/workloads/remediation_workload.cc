@@ -58,7 +58,8 @@ class RemediationWorkload final : public InsistentWorkload {
     client_.Kill();
     if (context_.may_be_ruined()) return;
     context_.WhenAllIsWell("remediation", 10min, [&](const env::Env& env) -> absl::Status {
-      for (const Instant end = env.After(1min); !context_.failed();) {
+      // After a rollback, a new leader waits another minute for the service to recover.
+      for (const Instant end = env.After(90s); !context_.failed();) {
         KONSUL_RETURN_IF_ERROR(env.Sleep(3s));
         KONSUL_ASSIGN_OR_RETURN(const bool busy, Observe(env));
         if (!busy) break;
