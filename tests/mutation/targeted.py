@@ -4,6 +4,7 @@
 """
 
 import argparse
+import itertools
 import json
 import pathlib
 import subprocess
@@ -14,7 +15,7 @@ from build import Build
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PUT_DIGEST = "Put(Table::kMeta, state::kMetaDigest, state::EncodeHash(digest.value()))"
-# Name: scenario, file, replacements.
+# Name: scenario, file, replacements. A bug that several guards prevent has further files and replacements.
 BUGS = {
     "ack-before-sync": ("mqtt", "net/mqtt/connection.cc", {"packet.id, *reason}, after_sync)":
                                                            "packet.id, *reason}, after_sync && false)"}),
@@ -51,7 +52,8 @@ BUGS = {
     ),
     "last-instance-taken": ("remediation", "core/anomaly/store/runs.cc", {"taken > left ?": "taken > 2 ?"}),
     "rollback-undone": ("remediation", "core/anomaly/remedy/cause.cc",
-                        {"(has_acted &&": "(!has_acted &&", "if (reverts &&": "if (reverts && false &&"}),
+                        {"(has_acted &&": "(!has_acted &&", "if (reverts &&": "if (reverts && false &&"},
+                        "core/timeline/reactions.cc", {"(*each)->weight = 0;": ""}),
     "mass-failure-ignored": ("remediation", "core/anomaly/remedy/plan.cc", {"failing >= 2": "failing >= 99"}),
     "reports-ignored": (
         "anomalies",
@@ -93,6 +95,15 @@ def search(program: pathlib.Path, scenario: str, *more: str) -> dict[str, str]:
     return result
 
 
+def plant(name: str, path: str, replacements: dict[str, str]) -> bytes:
+    source = (ROOT / path).read_text()
+    for text, replacement in replacements.items():
+        if source.count(text) != 1:
+            sys.exit(f"{name}: {path} has changed; update the bug")
+        source = source.replace(text, replacement)
+    return source.encode()
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("bugs", nargs="*", default=list(BUGS))
@@ -103,18 +114,15 @@ def main() -> None:
     options = parser.parse_args()
     build, missed = Build(options.build.resolve(), ROOT), 0
     for name in options.bugs:
-        scenario, path, replacements = BUGS[name]
+        scenario, *edits = BUGS[name]
         scenario = options.scenario or scenario
-        source = (ROOT / path).read_text()
-        for text, replacement in replacements.items():
-            if source.count(text) != 1:
-                sys.exit(f"{name}: {path} has changed; update the bug")
-            source = source.replace(text, replacement)
         with tempfile.TemporaryDirectory() as folder:
-            compiled = pathlib.Path(folder, "mutant.o")
-            if errors := build.compile({path: source.encode()}, compiled):
-                sys.exit(f"{name}: {errors}")
-            result = search(build.link("bin/konsul-sim", {path: compiled}, compiled.parent), scenario,
+            objects = {}
+            for path, replacements in itertools.batched(edits, 2, strict=True):
+                objects[path] = pathlib.Path(folder, f"mutant{len(objects)}.o")
+                if errors := build.compile({path: plant(name, path, replacements)}, objects[path]):
+                    sys.exit(f"{name}: {errors}")
+            result = search(build.link("bin/konsul-sim", objects, pathlib.Path(folder)), scenario,
                             "--seeds", options.seeds, "--jobs", options.jobs)
         found = "seed" in result and "seed" not in search(build.folder / "bin/konsul-sim", scenario,
                                                           "--seeds=1", f"--start={result['seed']}")
