@@ -319,13 +319,16 @@ class MeshWorkload final : public Workload {
       if (ending_ && !checked && !env.Sleep(100ms).ok()) return;
     }
     for (const MeshProxy& proxy : sites_[d].proxies) {
-      // Empty lists also match a proxy that has not connected yet.
-      while (proxy.Leaf().empty() && Calm() < kRecovery) {
+      // Empty lists also match a proxy that has not connected yet, or not since its node restarted.
+      while (true) {
+        const auto dump =
+            AskWithToken(env, proxy.node, token_,
+                         http::Request::Make("GET", "/v1/agent/connect/xds/" + proxy.id));
+        if (!dump || dump->status != 404) break;
+        if (Calm() >= kRecovery)
+          return Report("proxy-convergence", proxy, "is unknown to its node");
         if (!env.Sleep(100ms).ok()) return;
       }
-      const auto dump = AskWithToken(
-          env, proxy.node, token_, http::Request::Make("GET", "/v1/agent/connect/xds/" + proxy.id));
-      if (dump && dump->status == 404) Report("proxy-convergence", proxy, "is unknown to its node");
     }
     ++finished_;
   }
