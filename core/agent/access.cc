@@ -57,9 +57,7 @@ absl::StatusOr<std::string> SyncTokenOf(api::Call& call) {
   KONSUL_RETURN_IF_ERROR(call.caller.Require(api::Resource::kAgent, AgentOf(call).state().node(),
                                              api::Access::kWrite));
   KONSUL_ASSIGN_OR_RETURN(const boost::json::value body, record::ParseJson(call.request.body));
-  std::string token = record::JsonView(body).Option("Token").Text();
-  if (token.empty()) return absl::InvalidArgumentError("own-token needs a Token in the body");
-  return token;
+  return record::JsonView(body).Option("Token").Text();
 }
 
 }  // namespace

@@ -3756,7 +3756,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/ns'
         - {name: replace-existing-checks, in: query, description: Remove the service's existing checks that the request omits., allowEmptyValue: true, schema: {type: string}, example: ''}
-        - {name: own-token, in: query, description: 'Sync with the `Token` in the body, which may not exist yet, instead of the token of the request. Needs `agent:write`.', allowEmptyValue: true, schema: {type: string}}
+        - {name: own-token, in: query, description: 'Sync with the `Token` in the body, which may not exist yet, instead of the token of the request. Without one, the agent uses its default token. Needs `agent:write`.', allowEmptyValue: true, schema: {type: string}, example: ''}
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
       requestBody:
@@ -4180,7 +4180,7 @@ paths:
       x-permission: service:write
       parameters:
         - $ref: '#/components/parameters/ns'
-        - {name: own-token, in: query, description: 'Sync with the `Token` in the body, which may not exist yet, instead of the token of the request. Needs `agent:write`.', allowEmptyValue: true, schema: {type: string}}
+        - {name: own-token, in: query, description: 'Sync with the `Token` in the body, which may not exist yet, instead of the token of the request. Without one, the agent uses its default token. Needs `agent:write`.', allowEmptyValue: true, schema: {type: string}, example: ''}
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
       requestBody:

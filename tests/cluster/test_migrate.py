@@ -322,7 +322,6 @@ class ServicesBeforeTheRestore(AclTest):
 
         path, owner = "/v1/agent/service/register?own-token", Client(self.root.node, secret)
         self.assertEqual(owner.request("PUT", path, {"Name": "api", "Token": "other"}).status, 403)
-        self.assertEqual(self.root.request("PUT", path, {"Name": "api"}).status, 400)
 
 
 if __name__ == "__main__":
