@@ -40,6 +40,11 @@ spec:
       GET /v1/agent/metrics?format=prometheus
         ~ . konsul_alerts_firing $(3)\n
         ~ . konsul_alerts_omitted $(4)\n
+      # An alert outlasts its instances, so the services recover first.
+      repeat $(1)
+        PUT /v1/catalog/register?$(2) {"Node":"h","Address":"192.0.2.1","Service":{"Service":"s$(i)","ID":"more$(i)"}}
+      end
+      sleep 11s
       PUT /v1/catalog/deregister {"Node":"h"}
       sleep 11s
     end
