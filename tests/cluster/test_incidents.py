@@ -1,4 +1,4 @@
-"""Fourteen incidents on three servers and two agents: the alert, the first cause, and what a policy
+"""Fifteen incidents on three servers and two agents: the alert, the first cause, and what a policy
 does. All but the last happen at the same time, beside healthy services."""
 
 import concurrent.futures
@@ -21,7 +21,8 @@ class Incidents(ChecksTest):
         self.broken = set()  # services and instances
         self.restarted = pathlib.Path(self.directory, "restarted")
         self.restarted.touch()
-        commands = [f'{name}=echo "$KONSUL_SERVICE_ID" >>{self.restarted}' for name in ("hung", "restarter")]
+        restartable = "hung", "restarter", "looping"
+        commands = [f'{name}=echo "$KONSUL_SERVICE_ID" >>{self.restarted}' for name in restartable]
         config = self.file("agent.json", json.dumps({"restart_commands": commands}))
         self.agents = [self.agent(self.servers, f"-config-file={config}") for _ in range(2)]
         self.runner = self.agent(self.servers, f"-external-checks={self.servers.subnet}.0/24")
@@ -61,6 +62,7 @@ class Incidents(ChecksTest):
         """/SERVICE/ID fails if either is broken, unless it was restarted, or if its key `workers` is 0."""
         service, instance = request.route.split("/")[1:]
         is_broken = {service, instance} & self.broken and instance not in self.restarted.read_text().split()
+        is_broken = is_broken or f"{service} again" in self.broken
         return (500 if is_broken or self.key(f"{service}/workers") == "0" else 200), ""
 
     def register(self, service, number, version="1", needs="", query=""):
@@ -248,6 +250,16 @@ class Incidents(ChecksTest):
         self.assertIn("failed: verify failed: 1 of 2 instances are healthy", self.outcome("hung"))
         self.assertEqual(self.causes("hung"), [])
 
+    def crash_loop(self):
+        """The restart helps for five seconds."""
+        self.start("looping", "restart")
+        self.deregister("looping", 1)
+        self.broken.add("looping")
+        wait_until("the restart", lambda: "looping" in self.restarted.read_text(), 60)
+        time.sleep(5)
+        self.broken.add("looping again")
+        self.assertIn("failed: verify failed", self.outcome("looping"))
+
     def rolling_restart(self):
         self.start("rolling")
         for number in range(2):
@@ -282,6 +294,7 @@ class Incidents(ChecksTest):
                 self.other_namespace,
                 self.no_change,
                 self.both_hang,
+                self.crash_loop,
                 self.rolling_restart,
             )
         ]

@@ -38,6 +38,28 @@ class Local(ChecksTest):
             self.local(server.api, role, {"Redis": stubs.Redis(self, server.host, role).address})
             self.expect(server.api, role, "passing", tags=tags)
 
+    def test_replicas_may_have_their_primary_in_another_datacenter(self):
+        first = self.single()
+        federated = self.single("-datacenter=dc2", f"-retry-join-wan={first.host}")
+        alone = self.single()
+        wait_until("dc1", lambda: "dc1" in federated.api.request("GET", "/v1/catalog/datacenters").json())
+        replica = stubs.Redis(self, alone.host, "slave")
+        replica.link = "down"
+
+        def set_delay(api, rule):
+            path = f"/v1/alert/rule/{rule}"
+            wait_until(rule, lambda: api.request("PUT", path, '{"For":"1s"}').status == 200)
+
+        def firing(server):
+            return {each["Rule"] for each in server.api.request("GET", "/v1/alerts").json()}
+
+        for server in federated, alone:
+            for rule in "no-primary", "replica-lag":
+                set_delay(server.api, rule)
+            self.local(server.api, "a", {"Redis": replica.address})
+        wait_until("both alerts", lambda: firing(alone) == {"no-primary", "replica-lag"})
+        self.assertEqual(wait_until("an alert", lambda: firing(federated)), {"replica-lag"})
+
     def test_more_checks_than_kept_connections(self):
         server = self.single()
         redis = stubs.Redis(self, server.host)
