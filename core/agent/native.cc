@@ -97,6 +97,9 @@ Finding Judge(const CheckDefinition& check, const protocols::Report& report) {
   if (report.role == Role::kFailedPrimary)
     finding = {catalog::kWarning, "refuses writes", catalog::kFailedPrimaryTag};
   if (report.role == Role::kReplica) finding = JudgeReplica(check, report);
+  // A former primary that nobody has made a replica serves data of unknown age.
+  if (report.is_detached && check.max_lag != Duration::zero())
+    finding = JudgeReplica(check, {.stopped = true});
   Warn(finding, report.warning);
   return finding;
 }

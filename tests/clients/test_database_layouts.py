@@ -154,6 +154,14 @@ class Redis(DatabaseTest):
             nodes[node].kill()
         wait_until("a cluster without a majority to fail", lambda: not self.services("?passing"), STARTUP)
 
+    def test_a_check_that_comes_before_the_sentinel(self):
+        host = self.hosts[0]
+        self.start(host, 6379, "--save", "", "--protected-mode", "no")
+        self.local(self.client, "a", {"Redis": host, "Interval": "1h", "Timeout": "10s"})
+        time.sleep(0.5)
+        Program(self, self.need("redis-cli"), "-h", host, "subscribe", "__sentinel__:hello")
+        self.expect(self.client, "a", "warning", "may demote it", ["failed-primary"])
+
     def test_a_primary_that_refuses_writes(self):
         host = self.hosts[0]
         self.start(host, 6379, "--save", "", "--protected-mode", "no")
@@ -202,6 +210,11 @@ class Mysql(MysqlTest):
         self.expect(self.client, first, "critical", tags=[])
         time.sleep(2)
         self.assertEqual((self.resolve("primary.db"), self.firing()), ([second], []))
+
+        # A read-only server that is cut off from the others has data of unknown age.
+        self.sql(second, "STOP SLAVE 'main'; RESET SLAVE 'main' ALL; SET GLOBAL read_only=1")
+        self.expect(self.client, second, "critical", "no replication source", ["replica"])
+        wait_until("it to leave DNS", lambda: self.resolve("db") == [])
 
     def test_a_replication_group_with_the_default_login(self):
         # A member's address for the group must be that of an interface.

@@ -71,7 +71,7 @@ class Patroni(DatabaseTest):
             "CREATE FUNCTION aurora_replica_status(OUT server_id text, OUT replica_lag_in_msec real) "
             "RETURNS SETOF record AS $$ VALUES ('a', 0), ('b', 1500) $$ LANGUAGE sql;"
             "ALTER DATABASE other SET default_transaction_read_only = on"))
-        self.local(self.client, "frozen", {**check, "Database": "other"})
+        self.local(self.client, "frozen", {**check, "Database": "other", "MaxLag": "1m"})
         self.expect(self.client, "frozen", "warning", "refuses writes", ["failed-primary"])
         self.local(self.client, "aurora", {**check, "PostgreSQL": replica.host, "Database": "other"})
         self.expect(self.client, "aurora", "passing", "lag 1.5s")
@@ -120,6 +120,9 @@ class Patroni(DatabaseTest):
             (replica.host, 5432), "SELECT pg_is_in_recovery()").stdout.strip() == "f", STARTUP)
         self.follows(replica.host)
         self.discover(f"postgresql://{primary.host}", *flags, members=[replica.host])
+        detached = {**check, "PostgreSQL": replica.host, "Database": "other", "MaxLag": "1m"}
+        self.local(self.client, "detached", detached)
+        self.expect(self.client, "detached", "critical", "not replicating", ["replica"])
 
 
 if __name__ == "__main__":

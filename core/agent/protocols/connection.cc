@@ -35,7 +35,9 @@ Connection::~Connection() { protocol_->Close(); }
 absl::StatusOr<Report> Connection::Check(Instant deadline) {
   protocol_->Begin(deadline);
   KONSUL_ASSIGN_OR_RETURN(Standing standing, protocol_->QueryRole());
-  Report report = {.role = standing.role, .warning = std::move(standing.warning)};
+  Report report = {.role = standing.role,
+                   .warning = std::move(standing.warning),
+                   .is_detached = standing.is_detached};
   if (report.role != Role::kReplica) return report;
   if (lag_error_.empty()) {
     const auto lag = protocol_->QueryLag();

@@ -47,6 +47,7 @@ struct Target {
 struct Report {
   Role role = Role::kNone;
   std::string warning = {};  // why the server is impaired, or its role is uncertain
+  bool is_detached = false;  // it is read-only, and has neither a source nor a known replica
   // Of a replica: the lag, or why it is unknown.
   std::optional<Duration> lag = std::nullopt;
   bool stopped = false;  // it receives nothing from a primary

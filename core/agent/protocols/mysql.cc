@@ -28,7 +28,10 @@ class Mysql final : public MysqlClient {
     sources_ = *sources;
     if (IsOn("read_only")) {
       if (!sources_.empty() || IsGalera()) return Standing{Role::kReplica};
-      return Standing{Role::kFailedPrimary, "it is read_only, and has no replication source"};
+      KONSUL_ASSIGN_OR_RETURN(const std::optional<Rows> replicas, ListReplicas());
+      return Standing{.role = Role::kFailedPrimary,
+                      .warning = "it is read_only, and has no replication source",
+                      .is_detached = !replicas || replicas->empty()};
     }
     if (sources_.empty()) return Standing{IsGalera() ? Role::kMultiPrimary : Role::kPrimary};
     return RoleOfWritableReplica();

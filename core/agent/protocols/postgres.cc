@@ -51,7 +51,11 @@ class Postgres final : public Protocol {
     is_aurora_ = rows[0][2] == "t";
     if (rows[0][0] != "f") return Standing{Role::kReplica};
     if (rows[0][1] == "f") return Standing{Role::kPrimary};
-    return Standing{Role::kFailedPrimary, "default_transaction_read_only is on"};
+    KONSUL_ASSIGN_OR_RETURN(const Rows replicas,
+                            Query("SELECT 1 FROM pg_stat_replication LIMIT 1", 1));
+    return Standing{.role = Role::kFailedPrimary,
+                    .warning = "default_transaction_read_only is on",
+                    .is_detached = replicas.empty()};
   }
 
   absl::StatusOr<std::optional<Duration>> QueryLag() override {

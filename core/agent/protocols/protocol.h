@@ -56,6 +56,7 @@ inline constexpr Duration kHeartbeatSlack = 2s;
 struct Standing {
   Role role = Role::kNone;
   std::string warning = {};  // Report::warning
+  bool is_detached = false;  // Report::is_detached
 };
 
 class Protocol {
@@ -86,6 +87,7 @@ class Protocol {
   absl::StatusOr<std::string> Read(size_t size);
   absl::StatusOr<std::string> ReadLine();  // without its CRLF
   absl::Status Write(absl::string_view data) { return stream_->Write(data, deadline_); }
+  Duration TimeLeft() const { return deadline_ - env_.clock.Now(); }
   // Does nothing unless the target has TLS.
   absl::Status StartTls();
   // RFC 5802 with `algorithm`, without channel binding or SASLprep.

@@ -35,6 +35,7 @@ class Redis final : public Protocol {
   absl::StatusOr<Standing> QueryRole() override {
     KONSUL_RETURN_IF_ERROR(Call({"PING"}).status());
     KONSUL_RETURN_IF_ERROR(ReadInfo());
+    KONSUL_RETURN_IF_ERROR(LetSentinelsConnect());
     const absl::string_view role = Info("role");  // the later spellings are KeyDB's and Dragonfly's
     const bool is_replica = role == "slave" || role == "replica";
     if (!is_replica && role != "master" && role != "active-replica") return Standing{};
@@ -113,6 +114,19 @@ class Redis final : public Protocol {
     const absl::string_view policy = Info("maxmemory_policy");
     return policy == "noeviction" || (absl::StartsWith(policy, "volatile") &&
                                       Number("current_eviction_exceeded_time") > 1000);
+  }
+
+  // Sentinels reconnect once a second. Until then, a replaced primary looks like a standalone one.
+  absl::Status LetSentinelsConnect() {
+    constexpr uint64_t kNewSecondsMax = 3;
+    constexpr Duration kReconnection = 1500ms;
+    const bool is_new =
+        !Info("uptime_in_seconds").empty() && Number("uptime_in_seconds") < kNewSecondsMax;
+    const bool is_alone = Info("role") == "master" && Number("connected_slaves") == 0 &&
+                          Number("pubsub_channels") == 0 && !IsInCluster();
+    if (!is_new || !is_alone) return absl::OkStatus();
+    KONSUL_RETURN_IF_ERROR(env_.Sleep(std::min(kReconnection, TimeLeft() / 2)));
+    return ReadInfo();
   }
 
   // After a failover, the old primary starts as a primary without replicas. The Sentinels take
