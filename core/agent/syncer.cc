@@ -229,8 +229,13 @@ absl::Status Syncer::TellNode(const catalog::Node& there) {
   node.tagged_addresses = catalog::AddressesOf(node.address, state_.self().wan);
   if (state::SameRow(node, there)) return absl::OkStatus();
   const catalog::Register command{.node = std::move(node)};
-  return Written(catalog_.Write(command, std::nullopt, Deadline()), "node's metadata",
-                 state_.node());
+  const absl::Status status = catalog_.Write(command, std::nullopt, Deadline());
+  // The node was an external one, and the leader is about to give it this agent's ID.
+  if (there.id.empty() && absl::IsFailedPrecondition(status)) {
+    denied_ = true;
+    return absl::OkStatus();
+  }
+  return Written(status, "node's metadata", state_.node());
 }
 
 absl::Status Syncer::Written(const absl::Status& status, absl::string_view what,
