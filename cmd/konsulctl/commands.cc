@@ -93,6 +93,8 @@ std::vector<Command> BasicCommands() {
           AutopilotSetConfig(),
           MigrateCheck(),
           MigrateCopy(),
+          MigrateBridge(),
+          MigrateStatus(),
           MigrateServices()};
 }
 

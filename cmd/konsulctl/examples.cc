@@ -139,6 +139,8 @@ backup download /var/backups/konsul latest.snap
 backup drill /var/backups/konsul
 migrate check -from=10.0.0.2:8500
 migrate copy -from=10.0.0.2:8500 -follow
+migrate bridge -from=10.0.0.2:8500
+migrate status -from=10.0.0.2:8500
 migrate services /var/lib/consul
 replication status
 replication verify

@@ -13,6 +13,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "cmd/konsulctl/bridge/side.h"
 #include "cmd/konsulctl/commands.h"
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/json.h"
@@ -38,53 +39,28 @@ boost::json::value ValueOf(const boost::json::object& object, const char* key) {
   return record::JsonView(object, key).Value();
 }
 
-// Nodes that no agent looks after: nobody would register them here. Their number.
-absl::StatusOr<size_t> CopyNodes(Api& other, Api& api, Refused& refused) {
-  KONSUL_ASSIGN_OR_RETURN(const http::Response nodes, other.Call("GET", "/v1/catalog/nodes"));
-  KONSUL_ASSIGN_OR_RETURN(const boost::json::array list, ParseArray(nodes.body));
-  size_t copied = 0;
-  for (const boost::json::value& each : list) {
-    if (!each.is_object()) return NotUnderstood();
-    const boost::json::object& node = each.get_object();
-    const std::string name = Text(node, "Node");
-    KONSUL_ASSIGN_OR_RETURN(const http::Response health,
-                            other.Call("GET", absl::StrCat("/v1/health/node/", name)));
-    KONSUL_ASSIGN_OR_RETURN(const boost::json::array checks, ParseArray(health.body));
-    const bool has_agent = std::any_of(checks.begin(), checks.end(), [](const auto& check) {
-      return check.is_object() && Text(check.get_object(), "CheckID") == "serfHealth";
-    });
-    if (has_agent) continue;
-    const boost::json::object base = {{"Node", name},
-                                      {"Address", Text(node, "Address")},
-                                      {"TaggedAddresses", ValueOf(node, "TaggedAddresses")},
-                                      {"NodeMeta", ValueOf(node, "Meta")}};
-    std::vector<boost::json::object> commands = {base};
-    KONSUL_ASSIGN_OR_RETURN(const http::Response reply,
-                            other.Call("GET", absl::StrCat("/v1/catalog/node/", name)));
-    KONSUL_ASSIGN_OR_RETURN(const boost::json::object all, ParseObject(reply.body));
-    const boost::json::value services = ValueOf(all, "Services");
-    if (const auto* by_id = services.if_object()) {
-      for (const auto& [id, service] : *by_id) {
-        commands.push_back(base);
-        commands.back()["Service"] = service;
-      }
+// One registration for each service, together with its checks, after that of the node.
+std::vector<boost::json::object> RegistrationsOf(const bridge::NodeState& state) {
+  const boost::json::object& node = state.node.get_object();
+  const auto with_checks = [&](const std::string& service) {
+    boost::json::array checks;
+    for (const auto& [id, check] : state.checks) {
+      const record::JsonView view(check);
+      if (view["ServiceID"].Text() == service && !bridge::IsMirrored(view)) checks.push_back(check);
     }
-    if (!checks.empty()) {
-      commands.push_back(base);
-      commands.back()["Checks"] = checks;
-    }
-    bool all_taken = true;
-    for (const boost::json::object& command : commands) {
-      KONSUL_ASSIGN_OR_RETURN(const bool taken, Put(api,
-                                                    {.method = "PUT",
-                                                     .path = "/v1/catalog/register",
-                                                     .body = boost::json::serialize(command)},
-                                                    absl::StrCat("node ", name), refused));
-      all_taken = all_taken && taken;
-    }
-    if (all_taken) ++copied;
+    return boost::json::object{{"Node", state.name()},
+                               {"Address", Text(node, "Address")},
+                               {"TaggedAddresses", ValueOf(node, "TaggedAddresses")},
+                               {"NodeMeta", ValueOf(node, "Meta")},
+                               {"Checks", std::move(checks)}};
+  };
+  std::vector<boost::json::object> registrations = {with_checks("")};
+  for (const auto& [id, service] : state.services) {
+    if (bridge::IsMirrored(record::JsonView(service))) continue;
+    registrations.push_back(with_checks(id));
+    registrations.back()["Service"] = service;
   }
-  return copied;
+  return registrations;
 }
 
 // By what a cluster tells prepared queries apart, whatever their IDs: names in either case, of
@@ -143,7 +119,8 @@ absl::StatusOr<Outcome> RunCopy(Api& api, const flags::Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const KeyTree there, ReadKeyTree(*other, prefix));
   KONSUL_ASSIGN_OR_RETURN(CopiedKeys copied, CopyKeys(there, api, prefix, remove));
   std::string out = copied.Summary(there.size());
-  KONSUL_ASSIGN_OR_RETURN(const size_t nodes, CopyNodes(*other, api, copied.refused));
+  KONSUL_ASSIGN_OR_RETURN(const size_t nodes,
+                          CopyNodes(*other, api, Mirrors::kKeep, copied.refused));
   absl::StrAppend(&out, "Nodes without an agent: ", nodes, " registered\n");
   KONSUL_ASSIGN_OR_RETURN(const std::string acls, CopyAcls(*other, api, copied.refused));
   out += acls;
@@ -159,6 +136,29 @@ absl::StatusOr<Outcome> RunCopy(Api& api, const flags::Parsed& parsed) {
 }
 
 }  // namespace
+
+absl::StatusOr<size_t> CopyNodes(Api& source, Api& destination, Mirrors mirrors, Refused& refused) {
+  bridge::Side there(bridge::Origin::kConsul, source), here(bridge::Origin::kKonsul, destination);
+  KONSUL_ASSIGN_OR_RETURN(const boost::json::value nodes, there.Get("/v1/catalog/nodes"));
+  if (!nodes.is_array()) return NotUnderstood();
+  size_t copied = 0;
+  for (const record::JsonView node : record::JsonView(nodes).List()) {
+    const std::string name = node["Node"].Text();
+    KONSUL_ASSIGN_OR_RETURN(const bridge::NodeState original, there.ReadNode(name));
+    if (!original.exists() || original.HasAgent() || bridge::IsMirrored(node)) continue;
+    KONSUL_ASSIGN_OR_RETURN(const bridge::NodeState copy, here.ReadNode(name));
+    if (mirrors == Mirrors::kKeep && bridge::IsMirrored(record::JsonView(copy.node))) continue;
+    bool all_taken = true;
+    for (const boost::json::object& registration : RegistrationsOf(original)) {
+      Api::Question question = {"PUT", "/v1/catalog/register", {}, serialize(registration)};
+      KONSUL_ASSIGN_OR_RETURN(const bool taken,
+                              Put(destination, std::move(question), "node " + name, refused));
+      all_taken = all_taken && taken;
+    }
+    if (all_taken) ++copied;
+  }
+  return copied;
+}
 
 std::string DescribeRefused(const Refused& refused) {
   const auto line = [](std::string* out, const auto& each) {

@@ -23,6 +23,11 @@ absl::StatusOr<std::unique_ptr<Api>> OtherCluster(const Api& api, const flags::P
 using Refused = std::map<std::string, std::string>;
 std::string DescribeRefused(const Refused& refused);  // one line for each
 
+// What happens to the nodes that a bridge has mirrored in the destination.
+enum class Mirrors : uint8_t { kKeep, kReplace };
+// Copies the source's own nodes that have no agent, and returns their number. Suspends.
+absl::StatusOr<size_t> CopyNodes(Api& source, Api& destination, Mirrors mirrors, Refused& refused);
+
 // The source's config entries and intentions, ready to be written, in the order of mesh::Kinds().
 // Adds unreadable lists to `refused`, and a line for each omitted field to `notes`. Suspends.
 absl::StatusOr<std::vector<boost::json::object>> ReadConfigEntries(Api& source, Refused& refused,

@@ -130,6 +130,9 @@ absl::StatusOr<bool> CheckMeshCa(Api& other, std::string& report) {
   const record::JsonView settings(body);
   const std::string provider = settings["Provider"].Text();
   if (reply.status != 200 || provider.empty()) return true;  // the mesh is disabled
+  report +=
+      "Note: the clusters have different mesh CAs, so mesh traffic cannot pass between them. Move "
+      "all services that call each other through the mesh together.\n";
   const auto config =
       ca::ParseConfig(provider, boost::json::serialize(settings["Config"].Object()));
   const absl::Status status = config.ok() ? ca::CheckLogin(config->vault) : config.status();

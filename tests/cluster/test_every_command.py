@@ -23,7 +23,7 @@ OFFLINE = re.compile(
     r"|backup (list|download|drill)|troubleshoot ports|migrate check|acl suggest"
 )
 # These read a cloud or a database before they contact the agent. Their own tests have mocks for that.
-OTHER_SYSTEMS = re.compile(r"sync (?!changes)|discover|migrate copy|connect redirect-traffic")
+OTHER_SYSTEMS = re.compile(r"sync (?!changes)|discover|migrate (copy|bridge|status)|connect redirect-traffic")
 # Added to examples that would run for a long time, or that name a host.
 EXTRA = {
     "wait": ["-timeout=200ms"],

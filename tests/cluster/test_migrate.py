@@ -72,7 +72,8 @@ class Migrate(ClusterTest):
         class Other(http.server.BaseHTTPRequestHandler):
             def do_GET(self):
                 path = self.path.partition("?")[0]
-                usual = {"Services": {}} if path.startswith("/v1/catalog/node/") else []
+                node = {"Node": path.rpartition("/")[2], "Address": "10.0.0.1"}
+                usual = {"Node": node, "Services": {}} if path.startswith("/v1/catalog/node/") else []
                 body = json.dumps(others.get(path, usual)).encode()
                 self.send_response(200)
                 self.send_header("Content-Length", str(len(body)))

@@ -50,6 +50,10 @@ struct Loop {
   absl::Status WhileLocked() {
     const env::Env& env = round.api.env();
     const std::string prefix = "konsul-sync/" + round.owner;
+    const absl::Status ready = schedule.is_ready ? schedule.is_ready() : absl::OkStatus();
+    // The source's token may get its rights back.
+    if (absl::IsPermissionDenied(ready)) return absl::UnavailableError(ready.message());
+    KONSUL_RETURN_IF_ERROR(ready);
     const Instant began = env.clock.Now();
     KONSUL_ASSIGN_OR_RETURN(round.session,
                             MakeSession(round.api, {"konsulctl sync", kSessionTtl, 1s, "delete"}));
@@ -77,8 +81,10 @@ struct Loop {
         if (!done.ok()) Log(env, round.host, "ERROR", done.message());
         failures_in_a_row = round.is_listed || done.ok() ? 0 : failures_in_a_row + 1;
         const bool is_failing = failures_in_a_row >= kFailuresTolerated;
+        if (is_failing && schedule.is_ready) return absl::UnavailableError("rounds keep failing");
         if (is_failing != was_failing && ReportInLock(is_failing).ok()) was_failing = is_failing;
-        KONSUL_RETURN_IF_ERROR(env.Sleep(interval));
+        KONSUL_RETURN_IF_ERROR(
+            env.Sleep(done.ok() ? schedule.after_success : schedule.after_failure));
       }
     });
     status.Update(ended.Wait());
@@ -120,9 +126,9 @@ struct Loop {
     return text;
   }
 
-  Round round;
+  Round& round;
   const absl::FunctionRef<absl::Status(Round&)> run;
-  const Duration interval;
+  const Schedule& schedule;
   bool active = false;
   uint64_t successes = 0, failures = 0, failures_in_a_row = 0;
   WallTime last_success = {};
@@ -190,7 +196,6 @@ std::vector<flags::Flag> WithLoopFlags(std::vector<flags::Flag> own) {
 absl::StatusOr<Outcome> RunRounds(Api& api, client::Host& host, const flags::Parsed& parsed,
                                   absl::string_view kind, absl::string_view source,
                                   absl::FunctionRef<absl::Status(Round&)> run) {
-  const env::Env& env = api.env();
   const bool follows = parsed.GetBool("follow");
   const std::optional<Duration> interval = flags::ParseDuration(parsed.Get("interval", "30s"));
   if (!interval || *interval < 1s || *interval > 24h) {
@@ -208,7 +213,16 @@ absl::StatusOr<Outcome> RunRounds(Api& api, client::Host& host, const flags::Par
     return absl::InvalidArgumentError(
         "-owner must be 1 to 32 lower-case letters, digits and hyphens");
   }
-  Loop loop = {{api, host, parsed, owner, name_space, parsed.GetBool("dry-run")}, run, *interval};
+  Round round = {api, host, parsed, owner, name_space, parsed.GetBool("dry-run")};
+  return RunLoop(round, {follows, *interval, *interval}, run);
+}
+
+absl::StatusOr<Outcome> RunLoop(Round& round, const Schedule& schedule,
+                                absl::FunctionRef<absl::Status(Round&)> run) {
+  const env::Env& env = round.api.env();
+  const flags::Parsed& parsed = round.parsed;
+  const bool follows = schedule.follows;
+  Loop loop = {round, run, schedule};
   http::Server metrics(env, {.connections_max = 16}, [&](const http::Request&) {
     return http::Response::Text(200, loop.Metrics());
   });
@@ -221,8 +235,8 @@ absl::StatusOr<Outcome> RunRounds(Api& api, client::Host& host, const flags::Par
     });
   }
   int signal = 0;
-  const absl::Status status =
-      RunUntilSignal(env, host, [&] { return follows ? loop.Forever() : loop.Once(); }, &signal);
+  const absl::Status status = RunUntilSignal(
+      env, round.host, [&] { return follows ? loop.Forever() : loop.Once(); }, &signal);
   loop.Unlock();
   metrics.Stop(Instant::Past()).IgnoreError();
   if (!follows && signal != 0) return Outcome::Failed("Error! The sync was interrupted.");
@@ -230,8 +244,8 @@ absl::StatusOr<Outcome> RunRounds(Api& api, client::Host& host, const flags::Par
     return Outcome::Failed(absl::StrCat("Error! ", absl::StripPrefix(status.message(), "Error! ")));
   }
   if (follows || WantsJson(parsed)) return Outcome::Ok("");
-  return Outcome::Ok(absl::StrCat(loop.round.instances, " instances, ", loop.round.changes,
-                                  " changes (owner ", owner, ")\n"));
+  return Outcome::Ok(absl::StrCat(round.instances, " instances, ", round.changes,
+                                  " changes (owner ", round.owner, ")\n"));
 }
 
 }  // namespace konsul::ctl::sync

@@ -3,6 +3,7 @@
 #define KONSUL_CMD_KONSULCTL_SYNC_LOOP_H_
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -44,6 +45,18 @@ std::vector<flags::Flag> WithLoopFlags(std::vector<flags::Flag> own);
 absl::StatusOr<Outcome> RunRounds(Api& api, client::Host& host, const flags::Parsed& parsed,
                                   absl::string_view kind, absl::string_view source,
                                   absl::FunctionRef<absl::Status(Round&)> run);
+
+struct Schedule {
+  bool follows = false;
+  Duration after_success = {}, after_failure = {};  // the pauses between rounds
+  // If it is set, the lock is sought only while this succeeds, and given up when rounds keep
+  // failing, so that an instance with another route to the source can take over.
+  std::function<absl::Status()> is_ready = nullptr;
+};
+
+// RunRounds for a command with other flags. It reads only -metrics-addr.
+absl::StatusOr<Outcome> RunLoop(Round& round, const Schedule& schedule,
+                                absl::FunctionRef<absl::Status(Round&)> run);
 
 // The namespace of the requests: that of -namespace, or else of the token. Suspends.
 absl::StatusOr<std::string> EffectiveNamespace(Api& api);
