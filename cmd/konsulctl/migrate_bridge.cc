@@ -58,18 +58,20 @@ void AddNode(const std::string& name, const bridge::Comparison& both, Progress& 
   }
 }
 
-absl::StatusOr<bool> HasBridge(Api& api) {
+// The session of the active bridge, or nothing.
+absl::StatusOr<std::string> LockHolder(Api& api) {
   KONSUL_ASSIGN_OR_RETURN(
       const http::Response reply,
       api.Call("GET", absl::StrCat("/v1/kv/", bridge::kLockKey), {{"consistent", ""}}));
-  if (reply.status == 404) return false;
+  if (reply.status == 404) return "";
   KONSUL_ASSIGN_OR_RETURN(const std::vector<KvPair> pairs, ParsePairs(reply.body));
-  return !pairs.empty() && !pairs.front().session.empty();
+  return pairs.empty() ? "" : pairs.front().session;
 }
 
 absl::StatusOr<Progress> Survey(Api& api, Bridge& bridge) {
   Progress progress;
-  KONSUL_ASSIGN_OR_RETURN(progress.has_bridge, HasBridge(api));
+  KONSUL_ASSIGN_OR_RETURN(const std::string holder, LockHolder(api));
+  progress.has_bridge = !holder.empty();
   KONSUL_ASSIGN_OR_RETURN(const auto names, bridge.ListNodes());
   for (const std::string& name : names) {
     KONSUL_ASSIGN_OR_RETURN(const bridge::Comparison both, bridge.Compare(name));
@@ -138,8 +140,8 @@ absl::StatusOr<std::string> TakeOverNodes(Api& consul, Api& api, Bridge& bridge)
 }
 
 absl::StatusOr<Outcome> End(Api& consul, Api& api, Bridge& bridge, bool finishes) {
-  KONSUL_ASSIGN_OR_RETURN(const bool has_bridge, HasBridge(api));
-  if (has_bridge)
+  KONSUL_ASSIGN_OR_RETURN(const std::string holder, LockHolder(api));
+  if (!holder.empty())
     return Outcome::Failed("Error! A bridge is still running. Stop all of them first.");
   std::string out;
   if (finishes) {
@@ -150,8 +152,15 @@ absl::StatusOr<Outcome> End(Api& consul, Api& api, Bridge& bridge, bool finishes
   return Outcome::Ok(out + "The mirrored entries were removed from both clusters.\n");
 }
 
-absl::StatusOr<Outcome> RunBridge(Api& api, client::Host& host, const flags::Parsed& parsed) {
+// The bridge's writes are not fenced, so they would not show that its lock was deleted.
+absl::Status FollowOneRound(sync::Round& round, Bridge& bridge) {
   constexpr Duration kRound = 5s;
+  KONSUL_RETURN_IF_ERROR(bridge.Follow(round.api.env().After(kRound)));
+  KONSUL_ASSIGN_OR_RETURN(const std::string holder, LockHolder(round.api));
+  return holder == round.session ? absl::OkStatus() : absl::AbortedError("the lock was lost");
+}
+
+absl::StatusOr<Outcome> RunBridge(Api& api, client::Host& host, const flags::Parsed& parsed) {
   const bool finishes = parsed.GetBool("finish"), purges = parsed.GetBool("purge");
   if (int{finishes} + int{purges} + int{parsed.Has("metrics-addr")} > 1)
     return absl::InvalidArgumentError("-finish, -purge and -metrics-addr exclude each other");
@@ -165,7 +174,7 @@ absl::StatusOr<Outcome> RunBridge(Api& api, client::Host& host, const flags::Par
   if (finishes || purges) return End(*consul, api, bridge, finishes);
   return sync::RunLoop(
       round, {.follows = true, .after_failure = 1s, .is_ready = [&] { return bridge.Verify(); }},
-      [&](sync::Round&) { return bridge.Follow(api.env().After(kRound)); });
+      [&](sync::Round&) { return FollowOneRound(round, bridge); });
 }
 
 }  // namespace

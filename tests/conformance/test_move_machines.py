@@ -208,7 +208,8 @@ class MoveMachines(AclTest):
         self.expect("shared", service="own")
         wait_until("namespaces", lambda: self.konsul.put("/v1/namespace", {"Name": "a"}))
         self.register(self.konsul, "team", {**WEB, "Namespace": "a"}, SkipNodeUpdate=True)
-        self.succeeds(self.konsul, *self.words("copy", "-prefix=none/"))
+        self.succeeds(self.konsul, *self.words("copy", "-delete"))  # also the bridge's lock
+        self.settle()
         for node in "shared", "team":
             self.consul.put("/v1/catalog/deregister", {"Node": node})
         self.expect()
