@@ -25,6 +25,7 @@ import {
   ShieldCheck,
   TextSearch,
   TrendingUp,
+  Truck,
   Waypoints,
   Workflow,
   type LucideIcon,
@@ -32,6 +33,7 @@ import {
 import type { ComponentType } from 'preact';
 import { lazy } from '../components/lazy';
 import { hasFeature, need, useAgent, useDecisions, type Need } from '../lib';
+import { useMigrating } from '../pages/migration/model';
 
 export interface Section {
   /** The URL segment after the datacenter. */
@@ -73,6 +75,7 @@ export const GROUPS: Record<string, Section[]> = {
     section('search', 'Key search', TextSearch, 'q', () => import('../pages/kv')),
     section('gitops', 'GitOps', GitBranch, '', () => import('../pages/gitops')),
     section('acls', 'Access control', ShieldCheck, 'a', () => import('../pages/acls')),
+    section('migration', 'Migration', Truck, '', () => import('../pages/migration')),
   ],
   Incidents: [
     section('alerts', 'Alerts', Bell, 'r', () => import('../pages/alerts')),
@@ -114,6 +117,7 @@ export const enabledSections = () => SECTIONS.filter(({ feature }) => hasFeature
 /**
  * The enabled sections that the token can use. Only sections that need one known permission are
  * hidden: the others list what the token may read, which can be a single key or service.
+ * Migration is listed only during a migration.
  */
 export function useSections(): Section[] {
   const operator = need('operator:read');
@@ -127,5 +131,6 @@ export function useSections(): Section[] {
   };
   const decisions = useDecisions(Object.values(needs));
   const hidden = Object.keys(needs).filter((_, i) => !decisions[i]);
+  if (!useMigrating()) hidden.push('migration');
   return enabledSections().filter(({ id }) => !hidden.includes(id));
 }

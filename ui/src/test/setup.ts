@@ -6,6 +6,7 @@ import { resetPermissions } from '../lib/permissions';
 import { syncRoute } from '../lib/router';
 import { agentInfo, loginOpen, setToken } from '../lib/session';
 import { stopSocket } from '../lib/socket';
+import { lastSeen } from '../pages/migration/model';
 import { fakeFetch, FakeSocket, mockApi, resetFakes } from './fakes';
 
 configure({ asyncUtilTimeout: 10_000 });
@@ -36,6 +37,7 @@ afterEach(() => {
   setToken('');
   loginOpen.set(false);
   leaderless.set(false);
+  lastSeen.set(undefined);
   toasts.set([]);
   vi.useRealTimers();
   vi.restoreAllMocks();

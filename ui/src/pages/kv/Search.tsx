@@ -100,7 +100,10 @@ function Results({ path, query }: { path: string; query: SearchQuery }) {
   const found = plural(matches.length, 'match', 'matches');
   const status = {
     running: `Searching… ${found} in ${plural(scan.requests, 'batch', 'batches')} of keys so far`,
-    paused: `${found} so far. Some keys have not been searched.`,
+    paused:
+      error && matches.length === 0
+        ? 'The search failed.'
+        : `${found} so far. Some keys have not been searched.`,
     done: found,
   }[state];
   return (
