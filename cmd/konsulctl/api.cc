@@ -9,6 +9,7 @@
 #include "cmd/client/address.h"
 #include "cmd/konsulctl/json.h"
 #include "core/base/status.h"
+#include "core/migration/names.h"
 
 namespace konsul::ctl {
 
@@ -75,6 +76,7 @@ http::Request Api::RequestOf(Question question) const {
   if (!options_.name_space.empty()) request.headers.Add("X-Consul-Namespace", options_.name_space);
   request.headers.Add("User-Agent", "konsulctl");
   if (!options_.automation.empty()) request.headers.Add("Konsul-Automation", options_.automation);
+  if (options_.own_copy) request.headers.Add(migration::kLocalHeader, "true");
   if (!options_.token.empty()) request.headers.Add("X-Consul-Token", options_.token);
   if (options_.idempotency_key) request.headers.Add("Idempotency-Key", *options_.idempotency_key);
   if (const std::string& auth = options_.basic_auth; !auth.empty()) {
@@ -175,6 +177,7 @@ absl::Status UnexpectedReply(const http::Response& reply) {
 absl::StatusOr<std::vector<KvPair>> ParsePairs(absl::string_view text) {
   KONSUL_ASSIGN_OR_RETURN(json::array array, ParseArray(text));
   std::vector<KvPair> pairs;
+  pairs.reserve(array.size());
   for (const json::value& element : array) {
     if (!element.is_object()) return NotUnderstood();
     const json::object& object = element.get_object();

@@ -27,6 +27,8 @@ struct KvPair {
   uint64_t modify_index = 0;
   uint64_t lock_index = 0;
   std::string session;
+
+  friend bool operator==(const KvPair&, const KvPair&) = default;
 };
 
 // Belongs to one fiber at a time; others take Clone().
@@ -50,8 +52,9 @@ class Api {
     bool stale = false;       // reads may be served by any server
     std::optional<std::string> idempotency_key = {};
     std::string automation = {};  // the program that acts for the user, for the audit log
-                                  // Set by Open.
-    std::string address;          // as written
+    bool own_copy = false;        // during a migration, no request goes on to Consul
+    // Set by Open.
+    std::string address;                        // as written
     std::shared_ptr<env::Network> tls_network;  // shared by copies; null without TLS
     std::string host_header;                    // empty without TLS
     std::shared_ptr<Observed> observed = std::make_shared<Observed>();  // shared by copies

@@ -93,8 +93,12 @@ std::vector<Command> BasicCommands() {
           AutopilotSetConfig(),
           MigrateCheck(),
           MigrateCopy(),
+          MigrateStart(),
           MigrateBridge(),
           MigrateStatus(),
+          MigrateCutOver(),
+          MigrateFinish(),
+          MigrateAbort(),
           MigrateServices()};
 }
 

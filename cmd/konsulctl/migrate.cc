@@ -27,10 +27,26 @@ namespace {
 
 using flags::Kind;
 
+// Where the names are the user's, or zero is not the default, an empty member has a meaning.
+void DropEmptyMembers(boost::json::value& value) {
+  constexpr absl::string_view kKeptWhole[] = {"Meta",    "NodeMeta", "ServiceMeta", "Config",
+                                              "Weights", "Header",   "Subsets",     "Splits"};
+  if (boost::json::array* list = value.if_array()) std::ranges::for_each(*list, DropEmptyMembers);
+  if (!value.is_object()) return;
+  boost::json::object kept;
+  for (auto& member : value.get_object()) {
+    const absl::string_view key(member.key().data(), member.key().size());
+    if (!std::ranges::contains(kKeptWhole, key)) DropEmptyMembers(member.value());
+    const record::JsonView view(member.value());
+    if (!view.IsEmpty()) kept[member.key()] = std::move(member.value());
+  }
+  value = std::move(kept);
+}
+
 // Whether it was taken.
 absl::StatusOr<bool> Put(Api& api, Api::Question question, const std::string& what,
                          Refused& refused) {
-  KONSUL_ASSIGN_OR_RETURN(const http::Response reply, api.Send(std::move(question)));
+  KONSUL_ASSIGN_OR_RETURN(const http::Response reply, SendCopy(api, std::move(question)));
   if (reply.status != 200) refused[what] = std::string(absl::StripAsciiWhitespace(reply.body));
   return reply.status == 200;
 }
@@ -124,6 +140,9 @@ absl::StatusOr<Outcome> RunCopy(Api& api, const flags::Parsed& parsed) {
   absl::StrAppend(&out, "Nodes without an agent: ", nodes, " registered\n");
   KONSUL_ASSIGN_OR_RETURN(const std::string acls, CopyAcls(*other, api, copied.refused));
   out += acls;
+  KONSUL_ASSIGN_OR_RETURN(const http::Response leader, api.Call("GET", "/v1/status/leader"));
+  const bool is_way_back = remove && !leader.headers.Has("Konsul-Version");
+  if (is_way_back) KONSUL_RETURN_IF_ERROR(FindRevokedAcls(*other, api, copied.refused));
   KONSUL_ASSIGN_OR_RETURN(const size_t queries, CopyQueries(*other, api, copied.refused));
   if (queries > 0) absl::StrAppend(&out, "Prepared queries: ", queries, " written\n");
   KONSUL_ASSIGN_OR_RETURN(const std::string entries,
@@ -136,6 +155,15 @@ absl::StatusOr<Outcome> RunCopy(Api& api, const flags::Parsed& parsed) {
 }
 
 }  // namespace
+
+absl::StatusOr<http::Response> SendCopy(Api& destination, Api::Question request) {
+  KONSUL_ASSIGN_OR_RETURN(http::Response response, destination.Send(request));
+  if (response.status != 400 || response.headers.Has("Konsul-Version")) return response;
+  boost::json::value body = boost::json::parse(request.body);
+  DropEmptyMembers(body);
+  request.body = serialize(body);
+  return destination.Send(std::move(request));
+}
 
 absl::StatusOr<size_t> CopyNodes(Api& source, Api& destination, Mirrors mirrors, Refused& refused) {
   bridge::Side there(bridge::Origin::kConsul, source), here(bridge::Origin::kKonsul, destination);

@@ -19,9 +19,19 @@ std::vector<flags::Flag> WithFromFlags(const std::vector<flags::Flag>& own);
 // The agent that these flags name, which has a leader. Errors are for people.
 absl::StatusOr<std::unique_ptr<Api>> OtherCluster(const Api& api, const flags::Parsed& parsed);
 
+// Those of a gradual migration. Konsul's is a bridge::OwnCopy of `api`.
+struct Clusters {
+  std::unique_ptr<Api> consul, konsul;
+};
+absl::StatusOr<Clusters> OpenClusters(const Api& api, const flags::Parsed& parsed);
+
 // The objects that were not copied, each with the reason. They do not stop the others.
 using Refused = std::map<std::string, std::string>;
 std::string DescribeRefused(const Refused& refused);  // one line for each
+
+// Writes a JSON body. Consul refuses members that it does not know, so it then gets the body
+// without the empty ones. Suspends.
+absl::StatusOr<http::Response> SendCopy(Api& destination, Api::Question request);
 
 // What happens to the nodes that a bridge has mirrored in the destination.
 enum class Mirrors : uint8_t { kKeep, kReplace };

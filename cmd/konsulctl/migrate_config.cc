@@ -122,7 +122,8 @@ absl::StatusOr<std::string> CopyConfigEntries(Api& source, Api& destination, Ref
           (!IsMeshWide(Text(entry, "Kind")) && !entry.contains("Namespace"))) {
         KONSUL_ASSIGN_OR_RETURN(
             const http::Response reply,
-            destination.Send({.method = "PUT", .path = "/v1/config", .body = serialize(entry)}));
+            SendCopy(destination,
+                     {.method = "PUT", .path = "/v1/config", .body = serialize(entry)}));
         refused.erase(EntryTitle(entry));
         if (reply.status == 200) continue;
         why = std::string(absl::StripAsciiWhitespace(reply.body));

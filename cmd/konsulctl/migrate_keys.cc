@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "cmd/konsulctl/progress.h"
 #include "core/base/status.h"
+#include "core/migration/names.h"
 
 namespace konsul::ctl {
 namespace {
@@ -36,6 +37,7 @@ absl::StatusOr<KeyTree> ReadKeyTree(Api& api, const std::string& prefix,
   KONSUL_ASSIGN_OR_RETURN(std::vector<KvPair> pairs, ParsePairs(reply.body));
   for (KvPair& pair : pairs) {
     if (pair.key.starts_with(kFollowerRecords) && !prefix.starts_with(kFollowerRecords)) continue;
+    if (pair.key == migration::kBridgeLock) continue;
     const std::string key = pair.key;
     tree[key] = std::move(pair);
   }

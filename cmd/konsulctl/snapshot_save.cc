@@ -104,6 +104,7 @@ absl::StatusOr<std::string> PathOf(Api& api, const flags::Parsed& parsed) {
 
 absl::StatusOr<Outcome> RunSave(Api& api, const flags::Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(std::vector<http::QueryParameter> query, WithMode(parsed, {}));
+  if (parsed.GetBool("without-keys")) query.push_back({"without-keys", ""});
   KONSUL_ASSIGN_OR_RETURN(const std::string path, PathOf(api, parsed));
   KONSUL_ASSIGN_OR_RETURN(const auto key, KeyForArchive(api.env(), keys::SourceOf(parsed)));
   // What is printed must not get into what is written.
@@ -167,7 +168,9 @@ Command SnapshotSave() {
           WithReadFlags(keys::WithKeyFlags(
               {{"append-filename", flags::Kind::kString, "WHAT",
                 "Add any of the agent's version,dc,node,status to the filename, before "
-                "the extension: backup-1.0.0-dc1-n1-leader.snap."}})),
+                "the extension: backup-1.0.0-dc1-n1-leader.snap."},
+               {"without-keys", flags::Kind::kBool, "",
+                "Save it although Consul has the keys, during a gradual migration."}})),
           1,
           1,
           RunSave};

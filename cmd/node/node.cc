@@ -45,6 +45,7 @@
 #include "core/state/watch_index.h"
 #include "core/telemetry/requests.h"
 #include "net/api/routes.h"
+#include "net/consul/link.h"
 #include "net/forward/server_link.h"
 #include "net/http/server.h"
 #include "net/http2/server.h"
@@ -269,6 +270,14 @@ server::Options ServerOptionsOf(const env::Env& env, const Options& options,
   server_options.disabled_features = absl::StrJoin(options.disabled_features, ",");
   server_options.observer = options.observer;
   return server_options;
+}
+
+api::RuntimeSettings ServerSettingsOf(api::Node& node, const Options& options, Storage& storage) {
+  api::RuntimeSettings settings =
+      SettingsOf(node, options, {.store_bytes = [&storage] { return storage.TableBytes(); }});
+  settings.Set(consul::LinksWith(
+      node.env, {options.tls, options.node_tls, RpcOptionsOf(options, true).server_name}));
+  return settings;
 }
 
 // What the API of a server builds on. RunOnce owns all of it.
@@ -504,8 +513,7 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
   node.keep_leaving = [&](bool leaving) { return storage.StoreLeaving(leaving); };
   node.keep_left = [&] { return storage.StoreLeft(true); };
   const api::TaskContext tasks{node, *server, watches, options.raft, options.reconnect_timeout};
-  api::Runtimes runtimes(
-      node, SettingsOf(node, options, {.store_bytes = [&] { return storage.TableBytes(); }}));
+  api::Runtimes runtimes(node, ServerSettingsOf(node, options, storage));
   runtimes.Add<api::Quorum>(options.raft.election_timeout, [&] { return server->LatestContact(); });
   runtimes.Add<api::Stalls>(options.raft.election_timeout);
   runtimes.Add<api::Supervisor>(*server);

@@ -232,7 +232,7 @@ absl::Status Syncer::TellNode(const catalog::Node& there) {
   const absl::Status status = catalog_.Write(command, std::nullopt, Deadline());
   // The node was an external one, and the leader is about to give it this agent's ID.
   if (there.id.empty() && absl::IsFailedPrecondition(status)) {
-    denied_ = true;
+    retries_soon_ = true;
     return absl::OkStatus();
   }
   return Written(status, "node's metadata", state_.node());
@@ -241,7 +241,7 @@ absl::Status Syncer::TellNode(const catalog::Node& there) {
 absl::Status Syncer::Written(const absl::Status& status, absl::string_view what,
                              absl::string_view id) {
   if (api::IsDenial(status)) {
-    denied_ = true;
+    retries_soon_ = true;
     WarnOfDenial(absl::StrCat("update of ", what, " ", id), status);
     return absl::OkStatus();
   }
@@ -354,7 +354,7 @@ void Syncer::KeepTelling() {
     // What the comparison has noted counts as changes, and was sent too.
     if (status.ok()) count = state_.change_count();
     // The token may be about to be created, or the node to be registered.
-    if (std::exchange(denied_, false) && env_.After(denials.delay()) < compare_at) {
+    if (std::exchange(retries_soon_, false) && env_.After(denials.delay()) < compare_at) {
       compare_at = env_.After(denials.Next());
     }
     // Without it, the next restart has all checks looked at anew.

@@ -114,7 +114,7 @@ class Syncer {
   std::function<bool()> retire_ = [] { return false; };
   // By the service's key; by "" for the whole namespace.
   std::map<std::string, absl::Status> refusals_;
-  bool denied_ = false;                // a write, since the last comparison
+  bool retries_soon_ = false;          // a write was refused since the last comparison
   Instant warn_at_ = Instant::Past();  // of denials
   bool runs_ = false;
   bool compared_ = false;     // since the last failure; before, nobody knows what the catalog has

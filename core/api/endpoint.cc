@@ -20,6 +20,7 @@
 #include "core/api/optional.h"
 #include "core/api/parameters.h"
 #include "core/api/quorum.h"
+#include "core/api/relay.h"
 #include "core/api/reply.h"
 #include "core/api/segments.h"
 #include "core/base/contain.h"
@@ -80,13 +81,15 @@ class AdmittedStream final : public http::BodyStream {
 // and comes again when there may be more to say.
 Answer AnswerOrWait(const Endpoint& endpoint, Call& call, const ReadParameters& parameters,
                     bool deferred) {
-  auto parked = std::static_pointer_cast<ParkedRead>(call.request.parked);
+  auto parked = std::dynamic_pointer_cast<ParkedRead>(call.request.parked);
   if (parked == nullptr) {
     parked = std::make_shared<ParkedRead>(call.node.blocking, parameters.index, parameters.wait);
     // The agent has hidden from its client that a server ended, perhaps to be rolled back.
     const bool repeated = call.request.forwarded && call.request.headers.Has(kRepeatedHeader);
     if (repeated && parameters.consistency != server::Consistency::kStale)
       parked->query.ReportLowerIndex();
+    // It has waited in a Relay, for an unknown part of its time.
+    parked->answer_now = call.request.parked != nullptr;
   }
   if (deferred) {
     parked->wakes = std::make_unique<fiber::Continuation>(call.node.env.scheduler);
@@ -211,12 +214,29 @@ Endpoints With(Tenancy tenancy, Endpoints endpoints) {
 
 namespace {
 
+// A server may learn of its Relay only while the handler waits for the log. The handler has then
+// read the wrong data, or its write was refused.
+Answer RunOrRelay(const Endpoint& endpoint, Call& call, absl::FunctionRef<Answer()> run) {
+  const auto relay = [&] {
+    Relay* const active = call.node.Find<Relay>();
+    return active == nullptr ? std::nullopt : active->Serve(endpoint, call);
+  };
+  const bool had_relay = call.node.Find<Relay>() != nullptr;
+  if (std::optional<Answer> relayed = relay()) return *std::move(relayed);
+  Answer answer = Guarded(endpoint, call, run);
+  if (had_relay || (answer.ok() && endpoint.reads == Reads::kNothing)) return answer;
+  std::optional<Answer> relayed = relay();
+  if (!relayed) return answer;
+  call.meta.reset();
+  return *std::move(relayed);
+}
+
 // Reports `refusal` only to an authorized caller, so that others cannot probe for namespaces.
 http::Response MakeAnswer(const Endpoint& endpoint, Call& call, const absl::Status& refusal,
                           Ticket& ticket) {
   const auto run = [&] { return refusal.ok() ? RunAdmitted(endpoint, call, ticket) : refusal; };
   Answer answer =
-      Contain(call.node.env.logger, endpoint.name, [&] { return Guarded(endpoint, call, run); });
+      Contain(call.node.env.logger, endpoint.name, [&] { return RunOrRelay(endpoint, call, run); });
   if (!answer.ok()) {
     http::Response error = ErrorReply(answer.status());
     if (absl::IsFailedPrecondition(answer.status())) error.status = endpoint.conflict_status;

@@ -200,6 +200,16 @@ const std::vector<Named>& All() {
        "alert rules are evaluated for hundreds of services in one time slice"},
       {Mutation::kHashOrder, "hash-order",
        "heartbeats leave in the order of a hash table of addresses"},
+      {Mutation::kCutOverKeepsIndexes, "cut-over-keeps-indexes",
+       "after a cut-over from Consul, writes get lower indexes than they had there"},
+      {Mutation::kCutOverIgnoresLateWrite, "cut-over-ignores-late-write",
+       "a cut-over completes without a write that reached Consul after the last copy began"},
+      {Mutation::kCutOverDropsLocks, "cut-over-drops-locks",
+       "a cut-over copies the keys without their lock holders"},
+      {Mutation::kHoldNeverEnds, "hold-never-ends",
+       "writes stay held after an interrupted cut-over"},
+      {Mutation::kBridgeMissesHealth, "bridge-misses-health",
+       "the bridge does not mirror a change of a check's status"},
   };
   return *all;
 }

@@ -119,6 +119,11 @@ enum class Mutation {
   kTemplateBeforeAnswers,
   kRulesAreFree,
   kHashOrder,
+  kCutOverKeepsIndexes,
+  kCutOverIgnoresLateWrite,
+  kCutOverDropsLocks,
+  kHoldNeverEnds,
+  kBridgeMissesHealth,
 };
 
 namespace mutation {

@@ -16,6 +16,7 @@
 #include "core/catalog/stale.h"
 #include "core/cluster/feature.h"
 #include "core/kv/reader.h"
+#include "core/migration/names.h"
 #include "core/record/text.h"
 #include "core/state/keys.h"
 #include "core/state/meta.h"
@@ -192,11 +193,13 @@ absl::Status SourceSurvey::SurveySync(const std::string& lock, size_t nodes) {
   KONSUL_ASSIGN_OR_RETURN(const auto entry, kv::Find(tables, place.second));
   const bool is_held = entry && !entry->session.empty();
   if (is_held && entry->value != agent::kSyncFailing) return tables.status();
+  const char* const ending = place.second == migration::kBridgeLock
+                                 ? "run `konsulctl migrate finish` or `abort`"
+                                 : "run it once without -follow, or with -purge";
   stopped_[lock] = {place.first,
                     absl::StrCat("The sync with the lock ", place.second,
                                  is_held ? " cannot list its source: see its log"
-                                         : " is not running: start it, or run it once without "
-                                           "-follow, or with -purge"),
+                                         : absl::StrCat(" is not running: start it, or ", ending)),
                     nodes};
   return tables.status();
 }

@@ -21,6 +21,7 @@
 #include "core/federation/journal.h"
 #include "core/idempotency/receipts.h"
 #include "core/kv/history/recorder.h"
+#include "core/migration/commands.h"
 #include "core/snapshot/restoration.h"
 #include "core/state/command.h"
 #include "core/state/meta.h"
@@ -155,7 +156,7 @@ absl::StatusOr<std::unique_ptr<TableMachine>> TableMachine::Open(state::TableSto
 absl::Status TableMachine::Load() {
   const auto txn = store_.Read();
   KONSUL_ASSIGN_OR_RETURN(const uint64_t applied, ReadMetaU64(*txn, state::kMetaApplied));
-  KONSUL_ASSIGN_OR_RETURN(offset_, ReadMetaU64(*txn, state::kMetaIndexOffset));
+  KONSUL_RETURN_IF_ERROR(LoadMigration(*txn));
   KONSUL_ASSIGN_OR_RETURN(const Hash128 digest, ReadMetaDigest(*txn));
   tombstones_outdated_ = true;
   applied_ = Index(applied);
@@ -163,6 +164,12 @@ absl::Status TableMachine::Load() {
   digests_.clear();
   level_ = state::LevelOf(*txn);
   return CheckLevel(level_);
+}
+
+absl::Status TableMachine::LoadMigration(const state::ReadTxn& txn) {
+  KONSUL_ASSIGN_OR_RETURN(offset_, ReadMetaU64(txn, state::kMetaIndexOffset));
+  is_migrating_ = txn.Get(migration::Migration::kTable, migration::Migration::kNoun).has_value();
+  return absl::OkStatus();
 }
 
 absl::Status TableMachine::CheckLevel(uint64_t level) const {
@@ -337,6 +344,7 @@ absl::StatusOr<std::vector<std::string>> TableMachine::ApplyTogether(
     if (listeners_.changes != nullptr) listeners_.changes->Discard();
     if (listeners_.scopes != nullptr) listeners_.scopes->Discard();
     KONSUL_RETURN_IF_ERROR(tombstones_.Load(*store_.Read()));
+    KONSUL_RETURN_IF_ERROR(LoadMigration(*store_.Read()));
     return results;
   }
   applied_ = entries[results->size() - 1].index;
@@ -386,6 +394,8 @@ absl::StatusOr<std::vector<std::string>> TableMachine::ApplyIn(state::WriteTxn& 
       if (listeners_.scopes != nullptr) listeners_.scopes->End(pace);
       // It may have gone on with half of what it wanted to read.
       KONSUL_RETURN_IF_ERROR(pace.status());
+      if (state::CommandKind(entry.command) == migration::Change::kCommand)
+        KONSUL_RETURN_IF_ERROR(LoadMigration(txn));
       outcome.index = index;
       // Not the text: another version of the program may word it differently.
       digest.Add((outcome.success ? 1u : 0u) | (outcome.error.empty() ? 0u : 2u));
@@ -411,6 +421,12 @@ state::OutcomeOr TableMachine::ApplyCommand(Effects& effects, absl::string_view 
   if (kind == 0) return Outcome::Refused("malformed command");
   if (kind > kCommandCount) return Outcome::Refused("unknown command");
   if (!refused_.empty()) return Outcome::Refused(refused_);
+  if (is_migrating_) {
+    KONSUL_ASSIGN_OR_RETURN(const auto writes, federation::WritesOf(effects.read(), command));
+    KONSUL_ASSIGN_OR_RETURN(const bool is_fenced,
+                            migration::IsFenced(effects.read(), command, writes));
+    if (is_fenced) return Outcome::Refused(migration::kFenced);
+  }
   return Dispatch(effects, command, false);
 }
 

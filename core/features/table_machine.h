@@ -4,7 +4,7 @@
 //
 // The log of a new cluster begins at 1, but a state that is restored into it may have had clients
 // who have seen much higher indexes. So what clients see is not the place in the log but that and
-// an offset, which only a restore raises
+// an offset, which only a restore or a migration raises
 // (docs/internals/decisions/0017-indexes-continue-after-a-restore.md).
 #ifndef KONSUL_CORE_FEATURES_TABLE_MACHINE_H_
 #define KONSUL_CORE_FEATURES_TABLE_MACHINE_H_
@@ -78,6 +78,8 @@ class TableMachine : public state::StateMachine {
   Index Seen(Index in_log) const { return in_log + offset_; }
   // Goes on from what the tables say.
   absl::Status Load();
+  // Reads the members that a migration changes.
+  absl::Status LoadMigration(const state::ReadTxn& txn);
   absl::Status CheckLevel(uint64_t level) const;
   // In one transaction.
   absl::StatusOr<std::vector<std::string>> ApplyTogether(absl::Span<const state::Committed> entries,
@@ -107,6 +109,7 @@ class TableMachine : public state::StateMachine {
   bool tombstones_outdated_ = false;
   Index applied_;
   uint64_t offset_ = 0;
+  bool is_migrating_ = false;
   RollingHash digest_;
 };
 

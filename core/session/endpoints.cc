@@ -19,6 +19,7 @@
 #include "core/record/json_reader.h"
 #include "core/record/text.h"
 #include "core/session/access.h"
+#include "core/session/feature.h"
 #include "core/session/reader.h"
 #include "core/state/keys.h"
 
@@ -86,6 +87,8 @@ absl::Status SetBehavior(absl::string_view behavior, Session& session) {
   return absl::FailedPreconditionError(absl::StrCat("Invalid Behavior setting '", behavior, "'"));
 }
 
+}  // namespace
+
 // What a body asks for, on `node` unless it names another one. What Consul takes for the default of
 // the checks is clear from both lists: if either is empty, there is neither; and old ones that are
 // just the check by default say nothing, unless there is no body at all. Clients of before Consul
@@ -127,6 +130,8 @@ absl::StatusOr<Session> ReadSession(absl::string_view body, std::string node,
   if (session.old_checks == by_default) session.old_checks.clear();
   return session;
 }
+
+namespace {
 
 // Each one is looked at when the session begins, and again when it ends.
 absl::Status CheckNumber(const Session& session) {

@@ -9,6 +9,9 @@
 namespace konsul::session {
 
 api::Endpoints MakeEndpoints();
+// The body of a request that creates a session. Errors are fit for the client.
+absl::StatusOr<Session> ReadSession(absl::string_view body, std::string node,
+                                    absl::string_view name_space);
 void RunExpirer(const api::TaskContext& context);
 absl::Status SweepRemainders(api::Node& node);
 

@@ -521,6 +521,18 @@ inline constexpr TableInfo kTables[] = {
      .scoped = true,
      .level = kLevelShares,
      .stream = Stream::kLocal},
+    {.table = Table{75},
+     .type = "Migration",
+     .restored = true,
+     .changed = "migration",
+     .level = kLevelShares,
+     .stream = Stream::kLocal},
+    {.table = Table{76},
+     .type = "MigrationMark",
+     .restored = true,
+     .changed = "migration.marks",
+     .level = kLevelShares,
+     .stream = Stream::kLocal},
 };
 inline constexpr int kTableCount = std::size(kTables);
 

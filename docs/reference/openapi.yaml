@@ -57,6 +57,7 @@ tags:
   - {name: acl, description: Access control; docs/reference/api/acl.md.}
   - {name: replication, description: Replication between datacenters and disaster recovery; docs/reference/api/replication.md.}
   - {name: peering, description: Cluster peering; docs/reference/api/peering.md.}
+  - {name: migration, description: Gradual migration from Consul; docs/reference/api/migration.md.}
   - {name: cluster, description: Konsul-specific cluster management; docs/reference/api/cluster.md.}
 
 paths:
@@ -979,6 +980,7 @@ paths:
       summary: Save cluster state as a snapshot archive.
       x-permission: management
       parameters:
+        - {name: without-keys, in: query, description: 'Save it although Consul owns the keys, during a migration.', allowEmptyValue: true, schema: {type: string}, example: ''}
         - $ref: '#/components/parameters/stale'
         - $ref: '#/components/parameters/consistent'
       responses:
@@ -9150,6 +9152,136 @@ paths:
         default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_replication.py
 
+  /v1/operator/migration:
+    parameters: *plain
+    get:
+      tags: [migration]
+      operationId: migrationRead
+      summary: Read the state of the migration from Consul.
+      x-permission: operator:read
+      parameters:
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The state.
+          headers: *readHeaders
+          content: {application/json: {schema: {$ref: '#/components/schemas/Migration'}}}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-untried: tests/conformance/test_move_keys.py
+    put:
+      tags: [migration]
+      operationId: migrationStart
+      summary: 'Let Consul own the keys, or change its addresses.'
+      x-permission: management
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/MigrationStart'}}}}
+      responses:
+        '200':
+          description: The index of the change.
+          content: {application/json: {schema: {type: object, required: [Index], properties: {Index: {type: integer}}}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-untried: tests/conformance/test_move_keys.py
+    delete:
+      tags: [migration]
+      operationId: migrationEnd
+      summary: 'End the migration, so that no request goes to Consul.'
+      x-permission: management
+      responses:
+        '200':
+          description: The index of the change.
+          content: {application/json: {schema: {type: object, required: [Index], properties: {Index: {type: integer}}}}}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-untried: tests/conformance/test_move_keys.py
+
+  /v1/operator/migration/cutover/{step}:
+    parameters:
+      - {name: step, in: path, required: true, schema: {type: string, enum: [prepare, hold, release, commit, cancel]}}
+      - $ref: '#/components/parameters/dc'
+      - $ref: '#/components/parameters/pretty'
+    put:
+      tags: [migration]
+      operationId: migrationStep
+      summary: Take one step of a cut-over.
+      x-permission: management
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/MigrationStep'}}}}
+      responses:
+        '200':
+          description: The index of the change.
+          content: {application/json: {schema: {type: object, required: [Index], properties: {Index: {type: integer}}}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-untried: tests/conformance/test_move_keys.py
+
+  /v1/operator/migration/import:
+    parameters: *plain
+    put:
+      tags: [migration]
+      operationId: migrationImport
+      summary: Store Consul's keys and sessions during a cut-over.
+      x-permission: management
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/MigrationImport'}}}}
+      responses:
+        '200':
+          description: The index of the change.
+          content: {application/json: {schema: {type: object, required: [Index], properties: {Index: {type: integer}}}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-untried: tests/conformance/test_move_keys.py
+
+  /v1/operator/migration/mirror:
+    parameters: *plain
+    put:
+      tags: [migration]
+      operationId: migrationMirror
+      summary: 'Store the bridge''s marks, prepared queries and report.'
+      x-permission: management
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/MigrationMirror'}}}}
+      responses:
+        '200':
+          description: The index of the change.
+          content: {application/json: {schema: {type: object, required: [Index], properties: {Index: {type: integer}}}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-untried: tests/conformance/test_move_keys.py
+
+  /v1/operator/migration/marks:
+    parameters: *plain
+    get:
+      tags: [migration]
+      operationId: migrationMarks
+      summary: 'List the mirrored objects, and the keys written during a cut-over.'
+      x-permission: management
+      parameters:
+        - {name: prefix, in: query, description: Only the marks whose name has this prefix., schema: {type: string}, example: /v1/acl/}
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The marks, by name.
+          headers: *readHeaders
+          content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/MigrationMark'}}}}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-untried: tests/conformance/test_move_keys.py
+
   /v1/operator/dr:
     parameters: *plain
     get:
@@ -10939,6 +11071,74 @@ components:
         Source: {type: string}
         Equal: {type: boolean, description: Nothing was repaired or skipped.}
         Repairs: {type: integer}
+    MigrationConsul:
+      type: object
+      properties:
+        Servers: {type: array, items: {type: string}, description: 'The API addresses of Consul''s servers, as IP:PORT.'}
+        HTTPS: {type: boolean}
+        CA: {type: string, description: The CA certificates in PEM. Defaults to those that health checks trust.}
+        ServerName: {type: string, description: 'The name in the servers'' certificates. Defaults to their address, or with UseAgentCertificate to server.DATACENTER.DOMAIN.'}
+        UseAgentCertificate: {type: boolean, description: Use each server's own RPC certificate and CAs.}
+        MaxConnections: {type: integer, description: From each server to each of Consul's. Defaults to 160.}
+    MigrationSample:
+      type: object
+      properties:
+        Count: {type: integer}
+        Names: {type: array, items: {type: string}, description: The first 50.}
+    MigrationReport:
+      type: object
+      properties:
+        OnConsul: {$ref: '#/components/schemas/MigrationSample'}
+        OnKonsul: {$ref: '#/components/schemas/MigrationSample'}
+        Problems: {$ref: '#/components/schemas/MigrationSample'}
+        Lag: {type: integer, description: 'Nanoseconds, in whole seconds.'}
+        NextStep: {type: string}
+    Migration:
+      type: object
+      properties:
+        Phase: {type: string, enum: [none, forwarding, preparing, holding, cut-over]}
+        Consul: {$ref: '#/components/schemas/MigrationConsul'}
+        Report: {$ref: '#/components/schemas/MigrationReport'}
+        Attempt: {type: integer}
+        LateIndex: {type: integer}
+        WantedIndex: {type: integer}
+        MirroredIndex: {type: integer}
+        BridgeActive: {type: boolean, description: The report is out of date unless this is true.}
+        OwnsACLs: {type: boolean, description: False in a secondary datacenter.}
+    MigrationStart:
+      type: object
+      required: [Consul]
+      properties:
+        Consul: {$ref: '#/components/schemas/MigrationConsul'}
+        ConsulIndex: {type: integer, description: A recent index of Consul.}
+    MigrationStep:
+      type: object
+      properties:
+        Attempt: {type: integer, description: The index that prepare has returned.}
+        Limit: {$ref: '#/components/schemas/Duration'}
+        ConsulIndex: {type: integer, description: A recent index of Consul.}
+        LateIndex: {type: integer, description: 'For commit, the state''s LateIndex before Consul was last read.'}
+        Queries: {type: array, items: {type: object}, description: 'For commit, the prepared queries that have a session.'}
+    MigrationImport:
+      type: object
+      required: [Attempt]
+      properties:
+        Attempt: {type: integer}
+        Sessions: {type: array, items: {type: object}, description: 'Each as the body that creates one, with its ID.'}
+        Deleted: {type: array, items: {type: string}}
+        Keys: {type: array, items: {$ref: '#/components/schemas/KvEntry'}}
+        Delayed: {type: array, items: {type: string}, description: The keys that cannot be locked for LockDelay.}
+        LockDelay: {$ref: '#/components/schemas/Duration'}
+    MigrationMirror:
+      type: object
+      properties:
+        Marks: {type: array, items: {$ref: '#/components/schemas/MigrationMark'}}
+        Unmarked: {type: array, items: {type: string}}
+        Queries: {type: array, items: {type: object}, description: Prepared queries with their IDs.}
+        MirroredIndex: {type: integer}
+        Report: {$ref: '#/components/schemas/MigrationReport'}
+    MigrationMark:
+      type: object
     DrPair:
       type: object
       required: [Standby]

@@ -60,6 +60,9 @@ const std::map<std::string, std::string> kExempt = {
      "replicationRootList replicationConflictList replicationConflictClear replicationVerify "
      "replicationAccept replicationPromote drStatus drSetup drRemove drPromote drDemote "
      "browseConflicts aclReplication"},
+    {"reads only the migration's tables, and the rows that the request names",
+     "migrationRead migrationStart migrationEnd migrationStep migrationImport migrationMirror "
+     "migrationMarks"},
     {"reads only ACL tables",
      "credentialsList credentialsRotate federationToken federationJoin federationRemove "
      "aclBootstrap aclPolicyRead aclPolicyUpdate aclPolicyDelete aclPolicyReadByName aclRoleRead "

@@ -115,8 +115,8 @@ class Datacenter:
     """
 
     def __init__(self, stack: contextlib.ExitStack, name: str = "konsul", size: int = 3,
-                 secure: bool = False, settings: dict[str, Any] | None = None) -> None:
-        self.settings = settings or {}
+                 secure: bool = False, settings: dict[str, Any] | None = None, prefix: str = "n") -> None:
+        self.settings, self.prefix = settings or {}, prefix
         self.stack, self.name, self.program = stack, name, program(name)
         self.directory, self.subnet = scratch(stack), fresh_subnet()
         self.authority = Authority(self.directory) if secure else None
@@ -136,8 +136,9 @@ class Datacenter:
 
     def _start(self, number: int, *flags: str) -> Server:
         host, home = f"{self.subnet}.{number}", f"{self.directory}/n{number}"
-        node = Server(f"n{number}", host, home, [
-            f"-node=n{number}", f"-bind={host}", f"-client={host}", f"-data-dir={home}/data", *flags,
+        name = f"{self.prefix}{number}"
+        node = Server(name, host, home, [
+            f"-node={name}", f"-bind={host}", f"-client={host}", f"-data-dir={home}/data", *flags,
             *([f"-retry-join={self.seed}"] if number > 1 else [])])
         node.program = self.program
         settings: dict[str, Any] = {"limits": {"http_max_conns_per_client": 0}, "disable_update_check": True}

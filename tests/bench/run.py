@@ -11,6 +11,7 @@ import events
 import external_checks
 import fleet
 import limits
+import migration
 import proxies
 import scale
 import sizing
@@ -22,7 +23,8 @@ BENCHMARKS = {"compare": compare.main, "catalog": catalog_cost.main, "keys": sca
               "failover": scale.failover, "cache": scale.cache, "sizing": sizing.main,
               "xds": xds_streams.main, "proxies": proxies.main, "events": events.main, "agents": fleet.main,
               "external-checks": external_checks.main, "tracing": tracing.main, "timeline": timeline.main,
-              "anomalies": anomalies.main, "edge": edge_nodes.main, "limits": limits.main}
+              "anomalies": anomalies.main, "edge": edge_nodes.main, "limits": limits.main,
+              "migration": migration.main}
 
 if __name__ == "__main__":
     name = sys.argv.pop(1) if sys.argv[1:] and sys.argv[1] in BENCHMARKS else "compare"

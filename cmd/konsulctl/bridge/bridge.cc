@@ -60,8 +60,50 @@ absl::StatusOr<Comparison> Bridge::Compare(const std::string& name) {
 
 absl::Status Bridge::Follow(Instant deadline) {
   const env::Env& env = konsul_.api().env();
-  if (!watcher_) watcher_.emplace(std::vector{&consul_, &konsul_});
-  KONSUL_RETURN_IF_ERROR(Verify());
+  if (const absl::Status verified = Verify(); !verified.ok()) {
+    // What is hidden from the token now would not wake a query when its rights are back.
+    if (absl::IsPermissionDenied(verified)) watcher_.reset();
+    return verified;
+  }
+  if (!watcher_) {
+    progress_ = {.has_bridge = true};
+    watcher_.emplace(std::vector{&consul_, &konsul_});
+    objects_.emplace(consul_.api(), konsul_.api(), [this](const char* action, const auto& path) {
+      listener_.wrote(Origin::kKonsul, "", {action, path, "", nullptr});
+    });
+  }
+  fiber::Group objects(env.scheduler);
+  objects.Spawn("objects", [&] { FollowObjects(deadline); });
+  KONSUL_RETURN_IF_ERROR(FollowNodes(deadline));
+  while (!objects.empty()) KONSUL_RETURN_IF_ERROR(FollowNodes(env.After(20ms)));
+  return absl::OkStatus();
+}
+
+// An error is in the report, or stops the nodes too.
+void Bridge::FollowObjects(Instant deadline) {
+  while (objects_->Await(deadline)) {
+    objects_->Round(std::bind_front(&Bridge::Report, this)).IgnoreError();
+  }
+}
+
+boost::json::object Bridge::Report(absl::string_view phase) {
+  std::vector<std::string> problems;
+  for (const auto& [path, why] : objects_->refused()) {
+    problems.push_back(absl::StrCat(path, ": ", why));
+    if (!std::ranges::contains(progress_.problems, problems.back()))
+      listener_.warn(problems.back());
+  }
+  for (const auto& [name, retry] : retries_) {
+    if (!retry.reported.empty())
+      problems.push_back(absl::StrCat("node ", name, ": ", retry.reported));
+  }
+  progress_.problems = std::move(problems);
+  progress_.lag = std::chrono::floor<std::chrono::seconds>(watcher_->Lag());
+  return progress_.Report(phase);
+}
+
+absl::Status Bridge::FollowNodes(Instant deadline) {
+  const env::Env& env = konsul_.api().env();
   while (env.clock.Now() < deadline) {
     Instant next = deadline;
     for (const auto& [name, retry] : retries_) {
@@ -102,6 +144,7 @@ absl::Status Bridge::Step(const std::string& name) {
 
 absl::Status Bridge::Mirror(const std::string& name) {
   KONSUL_ASSIGN_OR_RETURN(const Comparison both, Compare(name));
+  progress_.Take(name, both);
   // The gossip pools tell names apart by case.
   const std::string node = (both.in_konsul.exists() ? both.in_konsul : both.in_consul).name();
   absl::Status status = Apply(konsul_, node, both.for_konsul);
@@ -144,11 +187,12 @@ absl::Status Bridge::Apply(Side& side, const std::string& node, Plan plan) {
     if (is_in_use) plan.writes.pop_back();
   }
   absl::Status refused;
-  for (const Write& write : plan.writes) {
+  for (size_t place = 0; place < plan.writes.size(); ++place) {
+    const Write& write = plan.writes[place];
     const absl::Status status = side.Put(write.path, write.body);
     if (status.ok()) listener_.wrote(side.origin(), node, write);
     // Without the checks of their node, its services would look healthy.
-    const bool stops_the_rest = !AffectsOneNode(status) || write.subject == "node";
+    const bool stops_the_rest = !AffectsOneNode(status) || place < plan.node_writes;
     if (!status.ok() && stops_the_rest) return status;
     refused.Update(Annotate(status, write.subject));
   }

@@ -1,4 +1,5 @@
-// Keeps the catalogs of two clusters mirrored in each other (docs/internals/migration.md).
+// Keeps the catalogs of two clusters mirrored in each other, and Consul's objects in Konsul
+// (docs/internals/migration.md).
 //
 // It stores nothing: each step reads one node in both clusters and writes the difference. So a late
 // write of another bridge is repaired like any other change. A Bridge belongs to one fiber, and its
@@ -16,37 +17,39 @@
 
 #include "absl/status/statusor.h"
 #include "cmd/konsulctl/bridge/mirror.h"
+#include "cmd/konsulctl/bridge/objects.h"
+#include "cmd/konsulctl/bridge/progress.h"
 #include "cmd/konsulctl/bridge/side.h"
 #include "cmd/konsulctl/bridge/watcher.h"
 
 namespace konsul::ctl::bridge {
 
-// A node in both clusters, and what each of them lacks.
-struct Comparison {
-  NodeState in_consul, in_konsul;
-  Plan for_consul = {}, for_konsul = {};
-};
-
 class Bridge {
  public:
   struct Listener {
-    std::function<void(Origin cluster, const std::string& node, const Write& write)> wrote;
-    std::function<void(const std::string& problem)> warn;  // once for as long as it lasts
+    std::function<void(Origin cluster, const std::string& node, const Write& write)> wrote =
+        [](auto&&...) {};
+    // Once for as long as the problem lasts.
+    std::function<void(const std::string& problem)> warn = [](const std::string&) {};
   };
 
-  // The two outlive it.
-  Bridge(Api& consul, Api& konsul, Listener listener = {});
+  // The two outlive it, and `konsul` is an OwnCopy.
+  Bridge(Api& consul, Api& konsul, Listener listener);
+  Bridge(Api& consul, Api& konsul) : Bridge(consul, konsul, Listener()) {}
 
   absl::Status Verify() { return VerifySides(consul_, konsul_); }
   // The lower-case names of the nodes of both clusters.
   absl::StatusOr<std::set<std::string>> ListNodes();
   absl::StatusOr<Comparison> Compare(const std::string& name);
 
-  // Mirrors all nodes, and then each change, until `deadline` or an error. A further call
+  // Mirrors everything, and then each change, until `deadline` or an error. A further call
   // continues.
   absl::Status Follow(Instant deadline);
   // Removes what was mirrored of this node from both clusters.
   absl::Status Purge(const std::string& name);
+
+  Side& konsul() { return konsul_; }
+  const Progress& progress() const { return progress_; }  // as Follow has found it
 
  private:
   struct Retry {
@@ -55,6 +58,9 @@ class Bridge {
     std::string reported = {};
   };
 
+  absl::Status FollowNodes(Instant deadline);
+  void FollowObjects(Instant deadline);
+  boost::json::object Report(absl::string_view phase);
   absl::Status Step(const std::string& name);
   // FailedPrecondition or Aborted if only this node is affected.
   absl::Status Mirror(const std::string& name);
@@ -64,7 +70,10 @@ class Bridge {
   Side consul_, konsul_;
   const Listener listener_;
   std::map<std::string, Retry> retries_;  // by node
-  std::optional<Watcher> watcher_;        // from the first Follow on
+  Progress progress_;
+  // From the first Follow on.
+  std::optional<Watcher> watcher_;
+  std::optional<Objects> objects_;
 };
 
 }  // namespace konsul::ctl::bridge

@@ -9,7 +9,9 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "core/agent/external_meta.h"
+#include "core/base/mutation.h"
 #include "core/catalog/stale.h"
+#include "core/migration/names.h"
 
 namespace konsul::ctl::bridge {
 namespace {
@@ -22,8 +24,7 @@ using Items = NodeState::Items;
 constexpr char kMirrorMeta[] = "konsul-mirror";
 std::string NoteOf(Origin origin) { return absl::StrCat("(mirrored from ", NameOf(origin), ")"); }
 
-// A leader removes any node that has kAgentCheck but is no member of its gossip pool.
-constexpr char kAgentCheck[] = "serfHealth", kMirroredAgentCheck[] = "mirror:serfHealth";
+constexpr char kAgentCheck[] = "serfHealth";
 constexpr char kServerService[] = "consul";
 
 // Without empty members, which one cluster may omit and the other one return.
@@ -64,7 +65,7 @@ json::object MirrorOfNode(Origin origin, JsonView node) {
   meta[kMirrorMeta] = absl::AsciiStrToLower(NameOf(origin));
   if (origin == Origin::kConsul) {  // Konsul marks the node as stale while no bridge is active
     meta[agent::kExternalNodeMeta] = "true";
-    meta[agent::kSyncLockMeta] = absl::StrCat("default/", kLockKey);
+    meta[agent::kSyncLockMeta] = absl::StrCat("default/", migration::kBridgeLock);
   }
   return mirror;
 }
@@ -80,7 +81,8 @@ json::object MirrorOfService(Origin origin, JsonView service) {
 
 json::object MirrorOfCheck(Origin origin, JsonView check) {
   json::object mirror = CheckMembers(check);
-  if (check["CheckID"].TextView() == kAgentCheck) mirror["CheckID"] = kMirroredAgentCheck;
+  if (check["CheckID"].TextView() == kAgentCheck)
+    mirror["CheckID"] = migration::kMirroredAgentCheck;
   const absl::string_view notes = check["Notes"].TextView();
   mirror["Notes"] = absl::StrCat(notes, notes.empty() ? "" : " ", NoteOf(origin));
   return mirror;
@@ -180,11 +182,14 @@ class Planner {
   void PutItems() {
     std::map<std::string, json::array> changed;  // checks, by the ID of their service
     for (const auto& [id, check] : checks_) {
-      if (CheckMembers(Find(copy_.checks, id)) != check)
+      const JsonView present = Find(copy_.checks, id);
+      if (present && mutation::On(Mutation::kBridgeMissesHealth)) continue;
+      if (CheckMembers(present) != check)
         changed[JsonView(check, "ServiceID").Text()].push_back(check);
     }
     if (plan_.creates_node || changed.contains(""))
       Register(!plan_.creates_node, "node", {{"Checks", changed[""]}});
+    plan_.node_writes = plan_.writes.size();
     for (const auto& [id, service] : services_) {
       const JsonView present = Find(copy_.services, id);
       if (ServiceMembers(present) == service && !changed.contains(id)) continue;

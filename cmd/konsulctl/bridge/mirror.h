@@ -18,7 +18,6 @@
 namespace konsul::ctl::bridge {
 
 inline constexpr char kOwner[] = "bridge";  // as a sync (sync/loop.h)
-inline constexpr char kLockKey[] = "konsul-sync/bridge/.lock";
 
 enum class Membership : uint8_t { kNone, kAlive, kLeft, kOther };  // of a gossip pool
 
@@ -60,6 +59,7 @@ struct Plan {
   // In an order in which no instance ever looks healthier than it is.
   std::vector<Write> writes = {};
   bool creates_node = false;  // with the first write
+  size_t node_writes = 0;     // the first writes, on which all others depend
   bool deletes_node = false;  // with the last write
   // The machine has moved without leaving, so its failed agent must be removed first.
   bool evicts_agent = false;

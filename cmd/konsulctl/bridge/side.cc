@@ -5,9 +5,11 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
 #include "cmd/konsulctl/json.h"
+#include "cmd/konsulctl/migrate_acl.h"
 #include "core/base/status.h"
 
 namespace konsul::ctl::bridge {
@@ -20,19 +22,13 @@ using record::JsonView;
 constexpr Duration kRequestTimeout = 10s;
 constexpr size_t kReadAttempts = 3;
 
-// Whether the cluster has ACLs. Any other policy or role could deny something.
+// Whether the cluster has ACLs.
 absl::StatusOr<bool> VerifyToken(Side& side) {
-  constexpr char kManagementPolicy[] = "00000000-0000-0000-0000-000000000001";
   const auto response = side.api().Send({.path = "/v1/acl/token/self", .timeout = kRequestTimeout});
   if (!response.ok()) return side.Named(response.status());
   if (response->status == 401) return false;
   if (response->status >= 500) return side.Named(UnexpectedReply(*response));
-  const json::value body = ParseObject(response->body).value_or(json::object());
-  const JsonView token(body);
-  if (token["Policies"].Array().size() == 1 && token["Roles"].IsEmpty() &&
-      token.At("/Policies/0/ID").TextView() == kManagementPolicy) {
-    return true;
-  }
+  if (IsManagement(ParseObject(response->body).value_or(json::object()))) return true;
   return side.Named(absl::PermissionDeniedError(
       absl::StrCat(side.origin() == Origin::kConsul ? "-from-token" : "-token",
                    " must have the policy global-management, and no other policy or role")));
@@ -45,6 +41,12 @@ absl::StatusOr<json::value> PeersOf(Side& side) {
 }
 
 }  // namespace
+
+std::unique_ptr<Api> OwnCopy(const Api& konsul) {
+  Api::Options options = konsul.options();
+  options.own_copy = true;
+  return std::make_unique<Api>(konsul.env(), konsul.server(), std::move(options));
+}
 
 absl::Status Side::Named(const absl::Status& error) const {
   return absl::Status(error.code(), absl::StrCat(NameOf(origin_), " at ", api_.address(), ": ",
@@ -79,6 +81,31 @@ absl::Status Side::Put(const std::string& path, const json::value& body,
   if (!response.ok()) return Named(response.status());
   if (response->status == 200) return absl::OkStatus();
   return Named(absl::FailedPreconditionError(UnexpectedReply(*response).message()));
+}
+
+absl::StatusOr<json::value> Side::Send(const char* method, const std::string& path,
+                                       const json::value& body) {
+  const auto response = api_.Send({method, path, {}, serialize(body), kRequestTimeout});
+  if (!response.ok() || response->status != 409) return BodyOf(response);
+  return absl::FailedPreconditionError(absl::StripAsciiWhitespace(response->body));
+}
+
+absl::StatusOr<json::value> Side::ReadMigration() {
+  KONSUL_ASSIGN_OR_RETURN(json::value state, Get(kMigrationPath, {{"consistent", ""}}));
+  if (JsonView(state)["Phase"].TextView() != "none") return state;
+  return absl::NotFoundError("No migration is in progress. Run `konsulctl migrate start` first");
+}
+
+absl::StatusOr<std::map<std::string, Mark>> Side::ReadMarks(const char* prefix) {
+  KONSUL_ASSIGN_OR_RETURN(const json::value list, Get(absl::StrCat(kMigrationPath, "/marks"),
+                                                      {{"prefix", prefix}, {"consistent", ""}}));
+  std::map<std::string, Mark> marks;
+  for (const JsonView each : JsonView(list).List()) {
+    Mark& mark = marks[each["Name"].Text()];
+    mark.index = each["Index"].Unsigned();
+    if (!absl::Base64Unescape(each["Value"].TextView(), &mark.value)) return Named(NotUnderstood());
+  }
+  return marks;
 }
 
 // No request returns both. Services without their checks would look healthy.

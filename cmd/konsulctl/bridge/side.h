@@ -7,7 +7,7 @@
 
 #include <boost/json/value.hpp>
 #include <map>
-#include <optional>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -16,6 +16,16 @@
 #include "cmd/konsulctl/bridge/mirror.h"
 
 namespace konsul::ctl::bridge {
+
+inline constexpr char kMigrationPath[] = "/v1/operator/migration";
+
+// For the requests of a migration itself, which Konsul must not forward to Consul.
+std::unique_ptr<Api> OwnCopy(const Api& konsul);
+
+struct Mark {
+  std::string value;
+  uint64_t index = 0;
+};
 
 class Side {
  public:
@@ -31,6 +41,13 @@ class Side {
   // FailedPrecondition if the cluster refused it.
   absl::Status Put(const std::string& path, const boost::json::value& body,
                    std::vector<http::QueryParameter> query = {});
+  // The same with any method, and the body of the response.
+  absl::StatusOr<boost::json::value> Send(const char* method, const std::string& path,
+                                          const boost::json::value& body);
+
+  // Of Konsul. NotFound unless a migration has started.
+  absl::StatusOr<boost::json::value> ReadMigration();
+  absl::StatusOr<std::map<std::string, Mark>> ReadMarks(const char* prefix);  // by name
 
   // The services and checks that the node had at one moment. Aborted if they keep changing.
   absl::StatusOr<NodeState> ReadNode(const std::string& name);

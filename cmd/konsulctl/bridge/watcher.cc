@@ -1,5 +1,6 @@
 #include "cmd/konsulctl/bridge/watcher.h"
 
+#include <algorithm>
 #include <boost/json.hpp>
 #include <map>
 #include <memory>
@@ -54,10 +55,13 @@ absl::StatusOr<Digests> AwaitInstances(Side& side, client::Follower& follower, D
 }  // namespace
 
 Watcher::Watcher(const std::vector<Side*>& sides)
-    : changed_(sides.front()->api().env().scheduler),
+    : clock_(sides.front()->api().env().clock),
+      began_(clock_.Now()),
+      changed_(sides.front()->api().env().scheduler),
       fibers_(sides.front()->api().env().scheduler) {
   for (const Side* original : sides) {
     for (const List list : {List::kNodes, List::kChecks, List::kServices}) {
+      ++lists_missing_;
       fibers_.Spawn("watch", [this, list, origin = original->origin(),
                               api = original->api().Clone(), &latest = results_.emplace_back()] {
         Side side(origin, *api);
@@ -72,6 +76,7 @@ void Watcher::Watch(Side& side, List list, absl::Status& latest) {
   const char* const path = list == List::kNodes ? "/v1/catalog/nodes" : "/v1/health/state/any";
   Digests known;
   Duration effort{};
+  bool is_first = true;
   while (!side.api().env().scheduler.cancelled()) {
     absl::StatusOr<Digests> now = list == List::kServices ? AwaitInstances(side, follower, effort)
                                                           : AwaitRows(side, follower, path);
@@ -87,6 +92,7 @@ void Watcher::Watch(Side& side, List list, absl::Status& latest) {
     }
     for (const auto& [removed, digest] : known) Note(removed);
     known = *std::move(now);
+    if (std::exchange(is_first, false)) --lists_missing_;
   }
 }
 
@@ -99,14 +105,19 @@ absl::Status Watcher::Await(Instant deadline) {
 
 std::optional<std::string> Watcher::Take() {
   if (queue_.empty()) return std::nullopt;
-  std::string name = std::move(queue_.front());
+  std::string name = std::move(queue_.front().first);
   queue_.pop_front();
   queued_.erase(name);
   return name;
 }
 
+Duration Watcher::Lag() const {
+  if (lists_missing_ > 0) return std::max<Duration>(clock_.Now() - began_, 1s);
+  return queue_.empty() ? Duration::zero() : clock_.Now() - queue_.front().second;
+}
+
 void Watcher::Note(const std::string& name) {
-  if (queued_.insert(name).second) queue_.push_back(name);
+  if (queued_.insert(name).second) queue_.emplace_back(name, clock_.Now());
   changed_.WakeAll();
 }
 

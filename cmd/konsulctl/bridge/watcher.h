@@ -28,13 +28,18 @@ class Watcher {
   std::optional<std::string> Take();
   // Queues this node, unless it is queued already.
   void Note(const std::string& name);
+  // How long the first queued node has waited, or the watcher for a first list.
+  Duration Lag() const;
 
  private:
   enum class List : uint8_t { kNodes, kChecks, kServices };
 
   void Watch(Side& side, List list, absl::Status& latest);
 
-  std::deque<std::string> queue_;
+  const env::Clock& clock_;
+  const Instant began_;
+  size_t lists_missing_ = 0;
+  std::deque<std::pair<std::string, Instant>> queue_;
   std::set<std::string> queued_;
   std::list<absl::Status> results_;  // the latest one of each query
   fiber::WaitList changed_;

@@ -16,6 +16,7 @@
 #include "core/mesh/config/feature.h"
 #include "core/mesh/intention/feature.h"
 #include "core/mesh/xds/feature.h"
+#include "core/migration/feature.h"
 #include "core/peering/feature.h"
 #include "core/query/feature.h"
 #include "core/session/feature.h"
@@ -36,7 +37,8 @@ using Features =
                      namespaces::Feature, segment::Feature, quota::Feature, quota::MeteringFeature,
                      xds::Feature, ca::Feature, mesh::Feature, intention::Feature, schema::Feature,
                      idempotency::Feature, timeline::Feature, alert::StoreFeature,
-                     anomaly::StoreFeature, edge::StoreFeature, peering::Feature>;
+                     anomaly::StoreFeature, edge::StoreFeature, peering::Feature,
+                     migration::Feature>;
 
 }  // namespace konsul::registry
 
