@@ -144,6 +144,7 @@ phase_seeds() {
 
 # Planted bugs that take weeks of certificates, or many seeds: the mutants phase has them.
 slow_mutants='leaf-not-renewed|intermediate-not-renewed|cut-off-server-trusts|rotation-skips-servers'
+slow_mutants+='|cut-over-ignores-late-write'
 
 # search_mutants GREP_OPTION: those of the simulator that are slow (-e), or the others (-v).
 search_mutants() {

@@ -186,6 +186,12 @@ std::vector<Mutant> MakeAll() {
       InCode(M::kLostWritesUnlisted, "Konsul", {"standby"}),
       InCode(M::kWriteWaitsForPeers, "Konsul", {"continents"}),
 
+      InCode(M::kCutOverKeepsIndexes, "Konsul", {"migration"}),
+      InCode(M::kCutOverIgnoresLateWrite, "Konsul", {"migration"}),
+      InCode(M::kCutOverDropsLocks, "Konsul", {"migration"}),
+      InCode(M::kHoldNeverEnds, "Konsul", {"migration"}),
+      InCode(M::kBridgeMissesHealth, "Konsul", {"migration"}),
+
       InCode(M::kDnsCutUntold, "Konsul", {"dns"}),
       InCode(M::kDnsAbsenceLasts, "Konsul", {"dns"}),
       InCode(M::kDnsOrderKept, "Konsul", {"dns"}),

@@ -54,6 +54,23 @@ std::string PrefixConflict(const Experiment& experiment, const WorkloadType& typ
   return "";
 }
 
+// Other clients do not follow Context::servers to Consul, or use features that a migration refuses.
+std::string MigrationConflict(const Experiment& experiment) {
+  if (experiment.Get("migration") == 0) return "";
+  for (const WorkloadType* type : TypesOf(experiment)) {
+    if (type->name == "migration" || type->name == "lock" || type->name == "watch") continue;
+    return absl::StrCat("the workload \"", type->name, "\" cannot run with \"migration\": ",
+                        "Consul would own the keys; use two experiments");
+  }
+  const std::vector<chaos::Datacenter>& all = experiment.datacenters;
+  if (all.size() > 1 &&
+      (all[0].clients == 0 || all[1].agents > 0 || ChangesMembers(experiment.op))) {
+    return "the workload \"migration\" needs client machines in the first datacenter, no agents in "
+           "the second, and an operator that changes no members";
+  }
+  return "";
+}
+
 class Acls final : public Workload {
  public:
   void ConfigureEverywhere(node::Options& options, bool /*server*/) override {
@@ -156,7 +173,7 @@ std::string Conflict(const Experiment& experiment) {
       }
     }
   }
-  return "";
+  return MigrationConflict(experiment);
 }
 
 std::vector<std::unique_ptr<Workload>> Compose(Context& context) {

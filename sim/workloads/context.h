@@ -101,6 +101,9 @@ struct Context {
   // has agents, these take the servers' place.
   std::vector<env::Endpoint> servers;
   std::vector<Machine> agents;
+  // During a migration, `servers` has those of a second cluster too. Clients begin no operation
+  // with these IP addresses.
+  std::set<std::string> closed;
   checkers::History history;
   std::vector<Site> sites;  // by datacenter
   // Operations on replicated data. The report shows them; they need not be linearizable.
@@ -137,6 +140,7 @@ struct Context {
   // The greatest difference so far between the wall clocks of two servers, or one and the true
   // time; at least `minimum`. Only in the simulator. Also for fibers.
   Duration ClockSkew(Duration minimum = {}) const;
+  bool IsClosed(const env::Endpoint& server) const { return closed.contains(server.host); }
   // A request with the token. Also for fibers.
   http::Request Request(const char* method, const std::string& target, std::string body = "") const;
   // True when the run is to end: an oracle has found something, or the last event that the caller

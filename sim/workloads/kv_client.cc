@@ -117,6 +117,7 @@ class Client {
     }
     const bool elsewhere = server_ == nullptr || server_->server().host != step.server;
     if (step.dials || elsewhere) Dial(step.server);
+    if (context_.IsClosed(server_->server())) Dial(context_.servers[0].host);
     const std::string key = absl::StrCat(context_.key_prefix, workload_.name, "/", step.key);
     switch (step.kind) {
       case Step::Kind::kRead:

@@ -55,9 +55,13 @@ class KeyValueWorkload final : public Workload {
       std::vector<chaos::Step>& steps = out.steps[client.number % Items()];
       for (chaos::Step step : client.done) {
         step.client = static_cast<uint32_t>(1 + client.number / Items());
-        for (const Machine& server : Entrances()) {
-          if (server.http.host == step.server) step.server = server.name;
+        // A step cannot name a server of a migration's other cluster.
+        const std::vector<Machine> entrances = Entrances();
+        std::string name = entrances.empty() ? step.server : entrances.front().name;
+        for (const Machine& server : entrances) {
+          if (server.http.host == step.server) name = server.name;
         }
+        step.server = std::move(name);
         steps.push_back(std::move(step));
       }
     }

@@ -112,7 +112,9 @@ class LockWorkload final : public Workload, private checkers::ServerOracle {
       for (const NodeId id : output.raft.configuration().retired)
         clients_.leases.OnRemoved(hosts_[id]);
     }
-    clients_.expiry.OnCommit(now, output.ready.committed);
+    // A migration raises the index offset, so an expiry does not name the entry of its renewal.
+    if (clients_.context.experiment.Get("migration") == 0)
+      clients_.expiry.OnCommit(now, output.ready.committed);
     clients_.expiry.OnAppend(now, output.ready.entries);
   }
 

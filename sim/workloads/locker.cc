@@ -68,7 +68,8 @@ class Locker {
   std::optional<Answer> Ask(const char* method, const std::string& target, const std::string& body,
                             absl::string_view mistake = {}) {
     const std::vector<env::Endpoint>& servers = shared_.context.servers;
-    if (server_ == nullptr || random_.Chance(1, kStay)) {
+    if (server_ == nullptr || random_.Chance(1, kStay) ||
+        shared_.context.IsClosed(server_->server())) {
       server_ = std::make_unique<http::Client>(env_, servers[random_.Below(servers.size())]);
     }
     const Duration sent = Now();

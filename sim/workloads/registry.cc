@@ -75,6 +75,7 @@ WorkloadType PortalModel();
 WorkloadType DisabledFeatures();
 WorkloadType Applications();
 WorkloadType CopiedNodes();
+WorkloadType Migrations();
 
 const std::vector<WorkloadType>& WorkloadTypes() {
   // In the order in which they get their machines and their numbers in the history.
@@ -142,7 +143,8 @@ const std::vector<WorkloadType>& WorkloadTypes() {
                                                                Applications(),
                                                                CopiedNodes(),
                                                                HoardModel(),
-                                                               SyncModel()};
+                                                               SyncModel(),
+                                                               Migrations()};
   return *all;
 }
 

@@ -48,7 +48,8 @@ class TxnClient {
 
   void Step() {
     const std::vector<env::Endpoint>& servers = shared_.context.servers;
-    if (server_ == nullptr || random_.Chance(1, kStay)) {
+    if (server_ == nullptr || random_.Chance(1, kStay) ||
+        shared_.context.IsClosed(server_->server())) {
       server_ = std::make_unique<http::Client>(env_, servers[random_.Below(servers.size())]);
     }
     set_ = absl::StrCat(shared_.prefix, "/set", random_.Below(kSets), "/");

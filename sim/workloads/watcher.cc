@@ -49,7 +49,8 @@ class Watcher {
   void Run() {
     while (!env_.scheduler.cancelled()) {
       const std::vector<env::Endpoint>& servers = shared_.context.servers;
-      if (server_ == nullptr || random_.Chance(1, kStay)) {
+      if (server_ == nullptr || random_.Chance(1, kStay) ||
+          shared_.context.IsClosed(server_->server())) {
         server_ = std::make_unique<http::Client>(env_, servers[random_.Below(servers.size())]);
       }
       if (Ask()) continue;
