@@ -138,7 +138,8 @@ absl::StatusOr<Outcome> RunEnd(Api& api, const flags::Parsed& parsed) {
 absl::Status FollowOneRound(sync::Round& round, Bridge& bridge) {
   constexpr Duration kRound = 5s;
   KONSUL_RETURN_IF_ERROR(bridge.Follow(round.api.env().After(kRound)));
-  round.instances = bridge.progress().on_consul.size();
+  round.instances = 0;
+  for (const auto& [node, count] : bridge.progress().instances) round.instances += count;
   KONSUL_ASSIGN_OR_RETURN(
       const http::Response reply,
       round.api.Call("GET", absl::StrCat("/v1/kv/", migration::kBridgeLock), {{"consistent", ""}}));

@@ -15,6 +15,7 @@
 #include "core/api/mesh.h"
 #include "core/api/namespaces.h"
 #include "core/api/optional.h"
+#include "core/api/relay.h"
 #include "core/api/reply.h"
 #include "core/base/check.h"
 #include "core/base/status.h"
@@ -245,7 +246,13 @@ http::Response Frontend::Serve(const http::Request& request) {
     return graphql_.Handle(request);
   }
   std::optional<http::Response> page = options_.ui ? options_.ui(request) : std::nullopt;
-  if (!page) return websockets_.Handle(request, measured_);
+  if (!page) {
+    http::Response response = websockets_.Handle(request, measured_);
+    // Consul may take this agent's place, and would block on Konsul's higher index.
+    if (is_draining_ && response.headers.Has(api::kOwnIndexHeader))
+      response.headers.Set("X-Consul-Index", "1");
+    return response;
+  }
   // A UI whose every API call would be refused is of less use than the reason.
   // The POST that it accepts, a SAML response from another site, changes nothing.
   const absl::Status allowed =
@@ -325,6 +332,7 @@ void Frontend::Start(ClientPorts ports, std::function<void(const Options&)> on_r
 }
 
 void Frontend::Drain(Instant deadline) {
+  is_draining_ = true;
   fiber::Group multiplexed(node_.env.scheduler);
   multiplexed.Spawn("http2-stop", [&] { http2_.Stop(deadline); });
   (void)http_.Stop(deadline);

@@ -92,6 +92,7 @@ class Frontend final : api::MetricSource {
   std::function<void(const Options&)> on_reload_;
   std::map<std::string, fiber::Group> watches_;
   std::optional<agent::ExternalChecks> external_;
+  bool is_draining_ = false;
   fiber::Group fibers_;
 };
 

@@ -224,6 +224,7 @@ Answer RunOrRelay(const Endpoint& endpoint, Call& call, absl::FunctionRef<Answer
   const bool had_relay = call.node.Find<Relay>() != nullptr;
   if (std::optional<Answer> relayed = relay()) return *std::move(relayed);
   Answer answer = Guarded(endpoint, call, run);
+  if (had_relay && answer.ok() && call.meta) answer->headers.Set(kOwnIndexHeader, "true");
   if (had_relay || (answer.ok() && endpoint.reads == Reads::kNothing)) return answer;
   std::optional<Answer> relayed = relay();
   if (!relayed) return answer;

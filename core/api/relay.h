@@ -10,6 +10,10 @@
 
 namespace konsul::api {
 
+// On the responses that have this cluster's own index meanwhile, which the other one cannot
+// compare.
+inline constexpr char kOwnIndexHeader[] = "Konsul-Own-Index";
+
 class Relay : public Runtime {
  public:
   // Runs before access control, and suspends. Nothing if the handler is to serve the request. A

@@ -67,13 +67,35 @@ ClaimOr OfKey(const Call& call) {
   return claim;
 }
 
+// A node without an agent that the bridge has mirrored. It would undo a change that was made here.
+bool IsConsulsNode(const Call& call, absl::string_view name) {
+  const auto tables = call.node.store.Read();
+  const auto node = catalog::FindNode(*tables, name).value_or(std::nullopt);
+  if (!node || !node->meta.contains(kMirrorMeta)) return false;
+  return !tables->Get(state::Table::kChecks, state::CheckKey(name, state::kAliveCheck)) &&
+         !tables->Get(state::Table::kChecks, state::CheckKey(name, kMirroredAgentCheck));
+}
+
+ClaimOr OfRegistration(const Call& call) {
+  const std::string node = record::ReadText(call.request.body, "Node").value_or("");
+  return IsConsulsNode(call, node) ? Forwarded(call, Kind::kWrite) : Claim();
+}
+
+// Empty for an operation outside the catalog.
+absl::string_view NodeOf(const txn::Op& op) {
+  if (const auto* node = std::get_if<catalog::NodeOp>(&op)) return node->row.name;
+  if (const auto* check = std::get_if<catalog::CheckOp>(&op)) return check->row.node;
+  if (const auto* service = std::get_if<catalog::ServiceOp>(&op)) return service->row.node;
+  return "";
+}
+
 ClaimOr OfTransaction(const Call& call) {
   const auto body = txn::ReadBody(call.request.body, call.node.options.datacenter);
   if (!body.ok() || !body->errors.empty()) return Claim();  // the handler reports that
   Claim claim = Forwarded(call, txn::IsReadOnly(body->txn) ? Kind::kRead : Kind::kWrite);
   bool is_owned = false;
   for (const txn::Op& each : body->txn.ops) {
-    is_owned |= std::holds_alternative<session::Destroy>(each);
+    is_owned |= std::holds_alternative<session::Destroy>(each) || IsConsulsNode(call, NodeOf(each));
     const auto* op = std::get_if<kv::Op>(&each);
     if (op == nullptr || op->key.starts_with(kSyncPrefix)) continue;
     is_owned = true;
@@ -210,6 +232,8 @@ const std::map<absl::string_view, Claimer>& Claimers() {
       {"kvPut", &OfKey},
       {"kvDelete", &OfKey},
       {"txn", &OfTransaction},
+      {"catalogRegister", &OfRegistration},
+      {"catalogDeregister", &OfRegistration},
       {"sessionCreate", &OfNewSession},
       {"sessionDestroy", &OfSession<Kind::kWrite>},
       {"sessionRenew", &OfSession<Kind::kRead>},

@@ -11,6 +11,7 @@ inline constexpr char kSyncPrefix[] = "konsul-sync/", kSyncSession[] = "konsulct
 inline constexpr char kBridgeLock[] = "konsul-sync/bridge/.lock";
 // The mirror of `serfHealth`. A leader removes a node that has the latter and is no member.
 inline constexpr char kMirroredAgentCheck[] = "mirror:serfHealth";
+inline constexpr char kMirrorMeta[] = "konsul-mirror";  // of mirrored nodes and services
 // A request with this header reads or writes Konsul's own copy, and is never sent to Consul.
 inline constexpr char kLocalHeader[] = "Konsul-Local";
 

@@ -9206,7 +9206,7 @@ paths:
 
   /v1/operator/migration/cutover/{step}:
     parameters:
-      - {name: step, in: path, required: true, schema: {type: string, enum: [prepare, hold, release, commit, cancel]}}
+      - {name: step, in: path, required: true, description: The step; docs/internals/migration.md., schema: {type: string, enum: [prepare, hold, release, commit, cancel]}}
       - $ref: '#/components/parameters/dc'
       - $ref: '#/components/parameters/pretty'
     put:
@@ -11137,8 +11137,6 @@ components:
         Queries: {type: array, items: {type: object}, description: Prepared queries with their IDs.}
         MirroredIndex: {type: integer}
         Report: {$ref: '#/components/schemas/MigrationReport'}
-    MigrationMark:
-      type: object
     DrPair:
       type: object
       required: [Standby]
@@ -11716,6 +11714,12 @@ components:
       properties:
         Valid: {type: boolean}
         Violations: {type: array, items: {type: object, properties: {Key: {type: string}, Prefix: {type: string}, Version: {type: integer, format: uint64}, Field: {type: string}, Reason: {type: string}}}}
+    MigrationMark:
+      type: object
+      properties:
+        Name: {type: string}
+        Value: {type: [string, 'null'], contentEncoding: base64}
+        Index: {type: integer, format: uint64}
     Namespace:
       type: object
       properties:

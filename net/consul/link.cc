@@ -20,7 +20,7 @@ using Result = absl::StatusOr<http::Response>;
 constexpr Duration kDialTimeout = 2s;
 // Consul holds a request for up to 7 s while it elects a leader.
 constexpr Duration kResponseTimeout = 8s;
-constexpr Duration kAvoidFor = 10s;
+constexpr Duration kAvoidFor = 10s, kProbeWait = 250ms;
 
 // One stream. After an error it is not used again, since the client could not dial.
 class Connection {
@@ -49,7 +49,10 @@ struct Server {
   env::Endpoint address;
   std::vector<std::unique_ptr<Connection>> idle = {};
   size_t busy = 0, watches = 0;  // the latter are busy too
+  // After a failure, until it responds again.
   Instant avoided_until = Instant::Past();
+  absl::Status failure = {};
+  bool is_probed = false;
 };
 
 class Pool final : public migration::Link {
@@ -70,7 +73,7 @@ class Pool final : public migration::Link {
     Result result = absl::UnavailableError("it has no servers");
     for (size_t tried = 0; tried < servers_.size() && env_.clock.Now() < last_attempt; ++tried) {
       const size_t chosen = Preferred();
-      Result next = Exchange(servers_[chosen], request, kResponseTimeout);
+      Result next = ExchangeOrFail(servers_[chosen], request);
       if (next.ok() ? next->status < 500 : !IsFaultOfServer(next.status())) return next;
       // The server may be cut off from its leader.
       current_ = (chosen + 1) % servers_.size();
@@ -182,6 +185,8 @@ class Pool final : public migration::Link {
     --server.busy;
     freed_.WakeAll();
     if (result.ok()) {
+      server.avoided_until = Instant::Past();
+      server.failure = absl::OkStatus();
       server.idle.push_back(*std::move(connection));
       KONSUL_CHECK(server.busy + server.idle.size() <= upstream_.connections_max);
       return result;
@@ -191,9 +196,27 @@ class Pool final : public migration::Link {
     if (absl::IsCancelled(error) || (connection.ok() && is_too_large)) return error;
     server.avoided_until = env_.After(kAvoidFor);
     server.idle.clear();
-    // The client's own errors name the server.
-    if (connection.ok()) return absl::AbortedError(error.message());
-    return absl::UnavailableError(absl::StrCat(server.address.ToString(), ": ", error.message()));
+    if (connection.ok()) {
+      server.failure = absl::UnavailableError(server.address.ToString() + " does not respond");
+      return absl::AbortedError(error.message());
+    }
+    server.failure =
+        absl::UnavailableError(absl::StrCat(server.address.ToString(), ": ", error.message()));
+    return server.failure;
+  }
+
+  // One request at a time tries a server that has failed, so that an outage does not tie up the
+  // fibers that discovery needs.
+  Result ExchangeOrFail(Server& server, const http::Request& request) {
+    const Instant give_up = env_.After(kProbeWait);
+    while (server.is_probed && !server.failure.ok()) {
+      if (!freed_.Wait(give_up).ok()) return absl::UnavailableError(server.failure.message());
+    }
+    if (server.failure.ok()) return Exchange(server, request, kResponseTimeout);
+    server.is_probed = true;
+    Result result = Exchange(server, request, kResponseTimeout);
+    server.is_probed = false;
+    return result;
   }
 
   const env::Env env_;

@@ -60,9 +60,9 @@ void AllowSecure(const chaos::Experiment& experiment, size_t servers,
 
 void AllowLeaderTasks(checkers::ResourceLimits& limits) {
   for (const char* one :
-       {"supervisor", "alerts", "anomalies", "anomaly-reports", "certificate-report", "edge",
-        "edge-sweep", "milestones", "namespace-expiry", "peer-addresses", "receipts", "remediation",
-        "session-sweep", "stale-results"}) {
+       {"supervisor", "alerts", "anomalies", "anomaly-reports", "certificate-report",
+        "cut-over-limit", "edge", "edge-sweep", "milestones", "namespace-expiry", "peer-addresses",
+        "receipts", "remediation", "session-sweep", "stale-results"}) {
     limits.fibers[one] = 1;
   }
 }

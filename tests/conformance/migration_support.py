@@ -13,6 +13,7 @@ from observe import SECURED, Subject
 
 KONSUL_ROOT = "00000004-aaaa-4bbb-8ccc-000000000004"
 MIGRATION = "/v1/operator/migration"
+LOCAL = {"Konsul-Local": "true"}
 WEB = {"Service": "web", "Port": 80}
 
 

@@ -8,7 +8,7 @@ import unittest
 
 from acl_support import ROOT, Client, rules
 from harness import wait_until
-from migration_support import MIGRATION, MigrationTest
+from migration_support import LOCAL, MIGRATION, MigrationTest
 
 
 def session(client, **members):
@@ -67,7 +67,7 @@ class MoveKeys(MigrationTest):
         team = Client(app.node, self.consul.token(rules(key_prefix={"team/": "write"}))["SecretID"])
         self.assertEqual([team.status("PUT", f"/v1/kv/{key}") for key in ("team/a", "a")], [200, 403])
         self.assertEqual(team.status("GET", "/v1/acl/token/self"), 200)
-        local = team.request("PUT", "/v1/kv/team/a", "hidden", **{"Konsul-Local": "true"})
+        local = team.request("PUT", "/v1/kv/team/a", "hidden", **LOCAL)
         self.assertIn(b"Consul owns the keys", local.body)
         self.assertEqual(app.request("PUT", "/v1/kv/a", **{"Idempotency-Key": "1"}).status, 400)
         for target, status in ("/v1/browse/kv", 409), ("/v1/stream", 409), ("/v1/snapshot", 400):
@@ -99,6 +99,11 @@ class MoveKeys(MigrationTest):
         self.bridge()
         app = self.moved()
         app.put("/v1/kv/a", "1")
+        self.consul.node.signal(signal.SIGSTOP)
+        self.assertIn(b"may or may not have taken effect", app.request("PUT", "/v1/kv/a").body)
+        stuck = [app.send("/v1/kv/a") for _ in range(50)]
+        reasons = [each.getresponse().read() for each in stuck]
+        self.assertGreaterEqual(sum(b"does not respond" in reason for reason in reasons), 49)
         self.consul.node.kill()
         for method in "GET", "PUT":
             failed = app.request(method, "/v1/kv/a")
@@ -184,8 +189,7 @@ class MoveKeys(MigrationTest):
         app.put("/v1/kv/gone")
         bridge.send_signal(signal.SIGSTOP)  # The hold now waits for the mirror.
         cutover = self.spawn("cutover", "-observe=1s", "-max-hold=3s")
-        local = {"Konsul-Local": "true"}
-        wait_until("the copy", lambda: holder.encode() in app.request("GET", "/v1/kv/lock", **local).body)
+        wait_until("the copy", lambda: holder.encode() in app.request("GET", "/v1/kv/lock", **LOCAL).body)
         cutover.kill()
         self.assertEqual(self.phase(), "holding")
         self.assertTrue(app.call("DELETE", "/v1/kv/gone"))

@@ -1,13 +1,14 @@
 """Machines move from the real Consul to Konsul, and back, beside a bridge. Needs consul on PATH."""
 
+import contextlib
 import json
 import signal
 import time
 import unittest
 
 from acl_support import ROOT, Client, resolve, rules
-from harness import Server, wait_until
-from migration_support import KONSUL_ROOT, MIGRATION, WEB, MigrationTest
+from harness import HTTP_PORT, Api, Server, wait_until
+from migration_support import KONSUL_ROOT, LOCAL, MIGRATION, WEB, MigrationTest
 
 
 class MoveMachines(MigrationTest):
@@ -41,6 +42,8 @@ class MoveMachines(MigrationTest):
             stop(first)
             first = self.machine(1, self.consul)
             self.expect_agent(first, self.consul)
+            self.settle()
+            Client(first, ROOT).put("/v1/session/create")
             stop(first)
             first = self.machine(1, self.konsul)
             self.expect_agent(first, self.konsul)
@@ -91,7 +94,7 @@ class MoveMachines(MigrationTest):
                 "Proxy": {"DestinationServiceName": "web"},
             }
             self.register(cluster, "Ext 1", proxy)
-            other.put("/v1/catalog/deregister", {"Node": "Ext 1"})
+            other.request("PUT", "/v1/catalog/deregister", {"Node": "Ext 1"}, **LOCAL)
             self.expect("Ext 1")
             self.assertEqual(self.instances(other, "proxy"), {})
             self.settle()
@@ -103,6 +106,40 @@ class MoveMachines(MigrationTest):
             cluster.put("/v1/catalog/deregister", {"Node": "Ext 1"})
             wait_until("its removal", lambda o=other: o.get("/v1/catalog/node/Ext%201") is None)
 
+    def test_a_watch_misses_no_change_when_its_machine_moves_or_returns(self):
+        self.bridge()
+        agent = self.machine(1, self.consul)
+        self.expect("m1")
+        for number, cluster in enumerate([self.konsul, self.consul]):
+            self.settle()
+            app = Client(agent, ROOT)
+            index = app.request("GET", "/v1/health/service/db").headers["X-Consul-Index"]
+            watch = app.send(f"/v1/health/service/db?index={index}")
+            time.sleep(1)
+            agent.stop()
+            with contextlib.suppress(OSError):
+                index = watch.getresponse().headers.get("X-Consul-Index", index)
+            self.register(self.consul, f"db{number}", {"Service": "db"})
+            agent = self.machine(1, cluster)
+            self.expect_agent(agent, cluster)
+            changed = self.instances(Client(agent, ROOT), "db", f"?index={index}&wait=10m")
+            self.assertIn(f"db{number}", changed)
+
+    def test_a_moved_application_changes_its_nodes_in_consul(self):
+        for node in "a", "b":
+            self.register(self.consul, node)
+        self.bridge(f"-metrics-addr={self.subnet}.9:{HTTP_PORT}")
+        self.expect("a", "b")
+        metrics = Api(f"{self.subnet}.9")
+        wait_until("the metric", lambda: b'instances{owner="bridge"} 3' in metrics.request("GET", "/").body)
+        app = Client(self.konsul.node, ROOT)
+        self.register(app, "a", status="critical")
+        self.expect("b")
+        app.put("/v1/txn", [{"Node": {"Verb": "delete", "Node": {"Node": "b", "Address": "192.0.2.1"}}}])
+        self.expect()
+        app.put("/v1/catalog/deregister", {"Node": "a"})
+        self.assertIsNone(self.consul.get("/v1/catalog/node/a"))
+
     def test_it_changes_only_what_it_owns(self):
         self.register(self.consul, "shared")
         self.register(self.consul, "team")
@@ -110,7 +147,8 @@ class MoveMachines(MigrationTest):
         self.register(self.konsul, "twice", {"Service": "db", "Port": 2})
         bridge = self.bridge()
         self.expect("shared", "team")
-        self.register(self.konsul, "shared", {"Service": "own"}, SkipNodeUpdate=True)
+        own = {"Node": "shared", "SkipNodeUpdate": True, "Service": {"Service": "own"}}
+        self.konsul.request("PUT", "/v1/catalog/register", own, **LOCAL)
         self.expect("shared", service="own")
         wait_until("namespaces", lambda: self.konsul.put("/v1/namespace", {"Name": "a"}))
         self.register(self.konsul, "team", {**WEB, "Namespace": "a"}, SkipNodeUpdate=True)

@@ -22,9 +22,10 @@ bool AffectsOneNode(const absl::Status& status) {
   return absl::IsFailedPrecondition(status) || absl::IsAborted(status);
 }
 
-// Only for a machine that may be moving, because the list of members is long.
+// Only for a machine that may be moving, because the list of members is long. Agents set an ID.
 absl::Status AddMembership(Side& side, NodeState& node, const NodeState& in_other_cluster) {
-  if (node.HasAgent() || !node.IsOwn() || !in_other_cluster.HasAgent()) return absl::OkStatus();
+  const bool may_be_moving = in_other_cluster.HasAgent() || !JsonView(node.node)["ID"].IsEmpty();
+  if (node.HasAgent() || !node.IsOwn() || !may_be_moving) return absl::OkStatus();
   KONSUL_ASSIGN_OR_RETURN(node.membership, side.MembershipOf(node.name()));
   return absl::OkStatus();
 }
@@ -55,6 +56,7 @@ absl::StatusOr<Comparison> Bridge::Compare(const std::string& name) {
   KONSUL_RETURN_IF_ERROR(AddMembership(konsul_, both.in_konsul, both.in_consul));
   both.for_konsul = PlanMirror(Origin::kConsul, both.in_consul, both.in_konsul);
   both.for_consul = PlanMirror(Origin::kKonsul, both.in_konsul, both.in_consul);
+  PlanAgentCheck(both.in_consul, both.for_consul);
   return both;
 }
 

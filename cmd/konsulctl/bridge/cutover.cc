@@ -42,6 +42,9 @@ absl::Status CheckSettings(Side& consul, Side& konsul) {
   const std::string datacenter = JsonView(there).At("/Config/Datacenter").Text();
   if (datacenter != JsonView(here).At("/Config/Datacenter").Text())
     return Refuse("Konsul's datacenter must have the name of Consul's, ", datacenter);
+  KONSUL_ASSIGN_OR_RETURN(const http::Response spaces, consul.api().Call("GET", "/v1/namespaces"));
+  if (ParseArray(spaces.body).value_or(json::array()).size() > 1)
+    return Refuse("Consul has namespaces, and only default would be shared. Migrate in place");
   KONSUL_ASSIGN_OR_RETURN(const bool consul_has_acls, AclsEnabled(consul.api()));
   const auto policy = own.headers.Get("X-Consul-Default-ACL-Policy");
   if (policy && !consul_has_acls)

@@ -21,7 +21,7 @@ using record::JsonView;
 using Items = NodeState::Items;
 
 // The marks: in the metadata of nodes and services, and at the end of a check's notes.
-constexpr char kMirrorMeta[] = "konsul-mirror";
+using migration::kMirrorMeta;
 std::string NoteOf(Origin origin) { return absl::StrCat("(mirrored from ", NameOf(origin), ")"); }
 
 constexpr char kAgentCheck[] = "serfHealth";
@@ -267,6 +267,18 @@ bool IsMirrored(JsonView item) {
 }
 
 absl::string_view NameOf(Origin origin) { return origin == Origin::kConsul ? "Consul" : "Konsul"; }
+
+void PlanAgentCheck(const NodeState& in_consul, Plan& plan) {
+  if (in_consul.membership != Membership::kAlive || in_consul.checks.contains(kAgentCheck)) return;
+  const json::object check = {{"Node", in_consul.name()},
+                              {"CheckID", kAgentCheck},
+                              {"Name", "Serf Health Status"},
+                              {"Status", "passing"},
+                              {"Output", "Agent alive and reachable"}};
+  const json::object only_if_missing = {{"Verb", "cas"}, {"Check", check}};
+  plan.writes.push_back({"create", absl::StrCat("check ", kAgentCheck), "/v1/txn",
+                         json::array(1, json::object{{"Check", only_if_missing}})});
+}
 
 Plan PlanMirror(Origin origin, const NodeState& original, const NodeState& copy) {
   return Planner(origin, original, copy).Run();

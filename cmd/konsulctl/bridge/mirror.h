@@ -68,6 +68,9 @@ struct Plan {
 
 // What makes `copy` a mirror of `original`, which is in the cluster `origin`.
 Plan PlanMirror(Origin origin, const NodeState& original, const NodeState& copy);
+// For five minutes after it has evicted an agent, Consul's leader is up to a minute late with the
+// check of one that returns, so that no session can be created there. This adds that check.
+void PlanAgentCheck(const NodeState& in_consul, Plan& plan);
 
 }  // namespace konsul::ctl::bridge
 

@@ -32,6 +32,8 @@ std::string Some(const std::set<std::string>& names) {
 void Progress::Take(const std::string& name, const Comparison& both) {
   for (auto* names : {&on_consul, &on_konsul, &on_both, &failed}) names->erase(name);
   conflicts.erase(name);
+  instances.erase(name);
+  if (both.in_consul.exists()) instances[name] = both.in_consul.services.size();
   const bool is_on_consul = RunsApplications(both.in_consul);
   const bool is_on_konsul = RunsApplications(both.in_konsul);
   if (is_on_consul) (is_on_konsul ? on_both : on_consul).insert(name);

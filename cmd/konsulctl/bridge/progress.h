@@ -37,6 +37,7 @@ struct Progress {
   std::set<std::string> behind;                         // nodes whose mirror is not current
   std::map<std::string, std::string> conflicts;         // by node
   std::vector<std::string> problems;                    // all that the bridge cannot mirror
+  std::map<std::string, size_t> instances;              // in Consul, by node
   Duration lag{};
 };
 
