@@ -19,13 +19,16 @@ WEB = {"Service": "web", "Port": 80}
 
 @unittest.skipUnless(shutil.which("consul"), "consul is not on PATH")
 class MigrationTest(AclTest):
+    has_mesh = False
+
     def setUp(self):
         super().setUp()
         subject = Subject(self, shutil.which("consul"))
-        subject.start({**SECURED, "node_name": "old", "primary_datacenter": "dc1"})
+        mesh = {"connect": {"enabled": self.has_mesh}}
+        subject.start({**SECURED, "node_name": "old", "primary_datacenter": "dc1", **mesh})
         self.consul = Client(subject.server, ROOT)
         tokens = {"initial_management": KONSUL_ROOT, "agent": KONSUL_ROOT, "dns": KONSUL_ROOT}
-        self.konsul = Client(self.secured({"tokens": tokens}, secret=KONSUL_ROOT), KONSUL_ROOT)
+        self.konsul = Client(self.secured({"tokens": tokens}, secret=KONSUL_ROOT, **mesh), KONSUL_ROOT)
         wait_until("the feature level", lambda: self.konsul.status("DELETE", MIGRATION) == 200)
         self.subnet = fresh_subnet()
         self.log = pathlib.Path(self.directory, "bridge.log")
@@ -119,14 +122,14 @@ class MigrationTest(AclTest):
         name, other = agent.name, self.konsul if cluster is self.consul else self.consul
 
         def is_mirror(each):
-            return "konsul-mirror" in (self.instances(each)[name]["Service"]["Meta"] or {})
+            instance = self.instances(each).get(name)
+            return instance and "konsul-mirror" in (instance["Service"]["Meta"] or {})
 
         def has_moved():
             Client(agent, cluster.secret).request(
                 "PUT", "/v1/agent/check/pass/service:web"
             )  # as the application would
-            is_in_both = name in self.instances(cluster) and name in self.instances(other)
-            return is_in_both and not is_mirror(cluster) and is_mirror(other)
+            return [is_mirror(cluster), is_mirror(other)] == [False, True]
 
         wait_until(f"{name} to move", has_moved, 60)
 

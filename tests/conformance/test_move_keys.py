@@ -1,13 +1,15 @@
 """The real Consul owns the keys and locks until the cut-over. Needs consul on PATH."""
 
 import base64
+import http.server
 import json
 import signal
+import threading
 import time
 import unittest
 
 from acl_support import ROOT, Client, rules
-from harness import wait_until
+from harness import HTTP_PORT, wait_until
 from migration_support import LOCAL, MIGRATION, MigrationTest
 
 
@@ -198,6 +200,33 @@ class MoveKeys(MigrationTest):
         self.settle()
         self.migrate("cutover", "-observe=1s")
         self.assertEqual((entry(app, "lock")["Session"], app.status("GET", "/v1/kv/gone")), (holder, 404))
+
+    def test_a_session_that_ends_during_the_hold_does_not_outlive_its_lock(self):
+        self.bridge()
+        app, consul, phase = self.moved(), self.consul, self.phase
+        holder = session(app)
+        app.put(f"/v1/kv/lock?acquire={holder}")
+
+        class Proxy(http.server.BaseHTTPRequestHandler):
+            def do_GET(self):
+                if self.path.startswith("/v1/kv/?") and phase() == "holding":
+                    consul.put(f"/v1/session/destroy/{holder}")
+                body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+                reply = consul.request(self.command, self.path, body)
+                self.send_response_only(reply.status)
+                self.send_header("Content-Length", str(len(reply.body)))
+                self.end_headers()
+                self.wfile.write(reply.body)
+
+            def do_PUT(self):
+                self.do_GET()
+
+        proxy = self.enterContext(http.server.HTTPServer((f"{self.subnet}.9", HTTP_PORT), Proxy))
+        threading.Thread(target=proxy.serve_forever, daemon=True).start()
+        self.addCleanup(proxy.shutdown)
+        self.migrate("cutover", "-observe=1s", f"-from={self.subnet}.9:{HTTP_PORT}")
+        self.assertEqual(app.status("PUT", f"/v1/session/renew/{holder}"), 404)
+        self.assertFalse(app.put(f"/v1/kv/lock?acquire={session(app)}"), "the lock delay")
 
     def test_a_late_write_prevents_the_commit(self):
         self.bridge()

@@ -14,6 +14,8 @@ ENTRY = "/v1/config/service-defaults/Web"
 
 
 class MoveObjects(MigrationTest):
+    has_mesh = True
+
     def begin(self):
         """A client of Konsul with Consul's management token."""
         self.register(self.consul, "a")
@@ -73,6 +75,26 @@ class MoveObjects(MigrationTest):
         unmirrored = app.request("PUT", "/v1/acl/policy", {"Name": "late"})
         self.assertEqual(unmirrored.status, 500)
         self.assertIn(b"not in effect in Konsul yet", unmirrored.body)
+
+    def test_intentions_apply_in_konsul_but_mesh_traffic_cannot_cross(self):
+        app = self.begin()
+        self.assertIn("mesh traffic cannot pass", self.konsul.ctl(*self.words("check")).stdout)
+        roots = [
+            wait_until("the CA", lambda c=c: c.get("/v1/connect/ca/roots")["Roots"])
+            for c in (app, self.consul)
+        ]
+        self.assertNotEqual(roots[0][0]["RootCert"], roots[1][0]["RootCert"])
+
+        def is_allowed():
+            return app.get("/v1/connect/intentions/check?source=web&destination=db")["Allowed"]
+
+        self.assertFalse(is_allowed())
+        intention = {"SourceName": "web", "DestinationName": "db", "Action": "allow"}
+        created = app.call("POST", "/v1/connect/intentions", intention)["ID"]
+        self.assertTrue(is_allowed())
+        self.assertEqual([each["ID"] for each in app.get("/v1/connect/intentions")], [created])
+        self.consul.call("DELETE", f"/v1/connect/intentions/{created}")
+        wait_until("its deletion", lambda: not is_allowed())
 
     def test_an_object_that_konsul_refuses_prevents_the_cut_over(self):
         taken = self.konsul.policy(READS, "ops")

@@ -96,7 +96,8 @@ TEST(Composition, EverythingDrawsValidExperimentsWithEveryWorkload) {
   const auto whole = ParseExperiment(scenarios::Find("everything")->text, "everything");
   ASSERT_TRUE(whole.ok()) << whole.status();
   // These need all of the cluster, or conflict with most others (docs/development/simulator.md).
-  std::set<std::string> drawn = {"greedy", "replication-model", "standby", "calendar", ""};
+  std::set<std::string> drawn = {"greedy",   "replication-model", "standby",
+                                 "calendar", "migration",         ""};
   for (uint64_t seed = 0; seed < 200; ++seed) {
     const chaos::Experiment part = workloads::Draw(*whole, env::Random(seed));
     const auto again = ParseExperiment(chaos::WriteExperiment(part, ""), "part.yaml");

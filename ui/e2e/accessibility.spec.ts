@@ -45,6 +45,7 @@ const PAGES: [path: string, text: string, link?: string | RegExp][] = [
   ['capacity', 'No services are watched'],
   ['metrics', 'Throughput'],
   ['federation', 'is not federated'],
+  ['migration', 'is not migrating'],
   ['edge', 'No edge nodes'],
   ['edge/devices', 'No devices'],
   ['edge/rollouts', 'No rollouts'],

@@ -209,13 +209,21 @@ absl::StatusOr<json::array> KeyCopy::FindDelayed() {
   return json::array(delayed.begin(), delayed.end());
 }
 
-// A session that ends between the two reads is copied without its locks, which does no harm.
 absl::Status KeyCopy::CopyAll() {
   KONSUL_ASSIGN_OR_RETURN(json::array sessions, Sessions());
-  sessions_ = sessions.size();
-  for (json::value& session : sessions) session = ImportOf(JsonView(session));
+  std::set<std::string> ended;
+  for (json::value& session : sessions) {
+    ended.insert(JsonView(session)["ID"].Text());
+    session = ImportOf(JsonView(session));
+  }
   KONSUL_RETURN_IF_ERROR(Import("Sessions", std::move(sessions)));
   KONSUL_RETURN_IF_ERROR(Copy(/*with_locks=*/true).status());
+  // A session that has ended since would live on without its locks, and its client would not know.
+  KONSUL_ASSIGN_OR_RETURN(const json::array left, Sessions());
+  sessions_ = left.size();
+  for (const json::value& session : left) ended.erase(JsonView(session)["ID"].Text());
+  for (const std::string& id : ended)
+    KONSUL_RETURN_IF_ERROR(konsul_.Put("/v1/session/destroy/" + id, {}));
   KONSUL_ASSIGN_OR_RETURN(json::array delayed, FindDelayed());
   return Import("Delayed", std::move(delayed));
 }

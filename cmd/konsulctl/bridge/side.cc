@@ -71,7 +71,13 @@ absl::StatusOr<json::value> Side::Get(const std::string& path,
 }
 
 absl::StatusOr<json::value> Side::Await(client::Follower& follower, const std::string& path) {
-  return BodyOf(api_.Poll(follower, path, {{"consistent", ""}}));
+  KONSUL_RETURN_IF_ERROR(follower.Wait());
+  std::vector<http::QueryParameter> query = {{"consistent", ""}};
+  follower.Prepare(query);
+  const auto response = api_.Send(
+      {.path = path, .query = std::move(query), .timeout = follower.wait() + kRequestTimeout});
+  if (response.ok() && response->status == 200) follower.Take(*response);
+  return BodyOf(response);
 }
 
 absl::Status Side::Put(const std::string& path, const json::value& body,

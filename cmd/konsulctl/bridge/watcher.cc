@@ -34,12 +34,22 @@ absl::StatusOr<Digests> AwaitRows(Side& side, client::Follower& follower, const 
   return digests;
 }
 
+// The last time that all instances were listed.
+struct Listing {
+  uint64_t index = 0;
+  Instant expires = Instant::Past();
+  Duration effort{};
+};
+
 // No list has the instances of all services, and that of their names does not say which changed.
-absl::StatusOr<Digests> AwaitInstances(Side& side, client::Follower& follower, Duration& effort) {
+absl::StatusOr<Digests> AwaitInstances(Side& side, client::Follower& follower, Listing& last) {
   constexpr int kRestPerEffort = 3;
   const env::Env& env = side.api().env();
-  KONSUL_RETURN_IF_ERROR(env.Sleep(kRestPerEffort * std::exchange(effort, {})));
-  KONSUL_ASSIGN_OR_RETURN(const json::value names, side.Await(follower, "/v1/catalog/services"));
+  KONSUL_RETURN_IF_ERROR(env.Sleep(kRestPerEffort * std::exchange(last.effort, {})));
+  json::value names;
+  do {
+    KONSUL_ASSIGN_OR_RETURN(names, side.Await(follower, "/v1/catalog/services"));
+  } while (follower.index() == last.index && env.clock.Now() < last.expires);
   const Instant began = env.clock.Now();
   Digests digests;
   for (const auto& [name, tags] : JsonView(names).Members()) {
@@ -48,7 +58,7 @@ absl::StatusOr<Digests> AwaitInstances(Side& side, client::Follower& follower, D
     KONSUL_RETURN_IF_ERROR(rows.status());
     KONSUL_RETURN_IF_ERROR(AddRows(side, *rows, digests));
   }
-  effort = env.clock.Now() - began;
+  last = {follower.index(), env.After(1min), env.clock.Now() - began};
   return digests;
 }
 
@@ -72,13 +82,14 @@ Watcher::Watcher(const std::vector<Side*>& sides)
 }
 
 void Watcher::Watch(Side& side, List list, absl::Status& latest) {
-  client::Follower follower(side.api().env(), {.wait = 1min, .interval = 50ms});
+  // A connection that has gone silent is noticed only after the wait.
+  client::Follower follower(side.api().env(), {.wait = 10s, .interval = 50ms});
   const char* const path = list == List::kNodes ? "/v1/catalog/nodes" : "/v1/health/state/any";
   Digests known;
-  Duration effort{};
+  Listing last;
   bool is_first = true;
   while (!side.api().env().scheduler.cancelled()) {
-    absl::StatusOr<Digests> now = list == List::kServices ? AwaitInstances(side, follower, effort)
+    absl::StatusOr<Digests> now = list == List::kServices ? AwaitInstances(side, follower, last)
                                                           : AwaitRows(side, follower, path);
     latest = now.status();
     if (!now.ok()) {

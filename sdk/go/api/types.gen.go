@@ -40,6 +40,15 @@ const (
 	DrStatusRoleWitness   DrStatusRole = "witness"
 )
 
+// Defines values for MigrationPhase.
+const (
+	MigrationPhaseCutOver    MigrationPhase = "cut-over"
+	MigrationPhaseForwarding MigrationPhase = "forwarding"
+	MigrationPhaseHolding    MigrationPhase = "holding"
+	MigrationPhaseNone       MigrationPhase = "none"
+	MigrationPhasePreparing  MigrationPhase = "preparing"
+)
+
 // Defines values for PeeringState.
 const (
 	PeeringStateACTIVE       PeeringState = "ACTIVE"
@@ -1726,6 +1735,123 @@ type Metrics struct {
 	Points    []Metric `json:"Points"`
 	Samples   []Metric `json:"Samples"`
 	Timestamp string   `json:"Timestamp"`
+}
+
+// Migration defines model for Migration.
+type Migration struct {
+	Attempt int `json:"Attempt,omitzero"`
+
+	// BridgeActive The report is out of date unless this is true.
+	BridgeActive  bool            `json:"BridgeActive,omitzero"`
+	Consul        MigrationConsul `json:"Consul,omitzero"`
+	LateIndex     int             `json:"LateIndex,omitzero"`
+	MirroredIndex int             `json:"MirroredIndex,omitzero"`
+
+	// OwnsACLs False in a secondary datacenter.
+	OwnsACLs    bool            `json:"OwnsACLs,omitzero"`
+	Phase       MigrationPhase  `json:"Phase,omitzero"`
+	Report      MigrationReport `json:"Report,omitzero"`
+	WantedIndex int             `json:"WantedIndex,omitzero"`
+}
+
+// MigrationPhase defines model for Migration.Phase.
+type MigrationPhase string
+
+// MigrationConsul defines model for MigrationConsul.
+type MigrationConsul struct {
+	// CA The CA certificates in PEM. Defaults to those that health checks trust.
+	CA    string `json:"CA,omitzero"`
+	HTTPS bool   `json:"HTTPS,omitzero"`
+
+	// MaxConnections From each server to each of Consul's. Defaults to 160.
+	MaxConnections int `json:"MaxConnections,omitzero"`
+
+	// ServerName The name in the servers' certificates. Defaults to their address, or with UseAgentCertificate to server.DATACENTER.DOMAIN.
+	ServerName string `json:"ServerName,omitzero"`
+
+	// Servers The API addresses of Consul's servers, as IP:PORT.
+	Servers []string `json:"Servers,omitzero"`
+
+	// UseAgentCertificate Use each server's own RPC certificate and CAs.
+	UseAgentCertificate bool `json:"UseAgentCertificate,omitzero"`
+}
+
+// MigrationImport defines model for MigrationImport.
+type MigrationImport struct {
+	Attempt int `json:"Attempt"`
+
+	// Delayed The keys that cannot be locked for LockDelay.
+	Delayed []string  `json:"Delayed,omitzero"`
+	Deleted []string  `json:"Deleted,omitzero"`
+	Keys    []KvEntry `json:"Keys,omitzero"`
+
+	// LockDelay A string such as "10s" or "1m30s", or nanoseconds.
+	LockDelay Duration `json:"LockDelay,omitzero"`
+
+	// Sessions Each as the body that creates one, with its ID.
+	Sessions []map[string]any `json:"Sessions,omitzero"`
+}
+
+// MigrationMark defines model for MigrationMark.
+type MigrationMark struct {
+	Index uint64 `json:"Index,omitzero"`
+	Name  string `json:"Name,omitzero"`
+	Value []byte `json:"Value,omitzero"`
+}
+
+// MigrationMirror defines model for MigrationMirror.
+type MigrationMirror struct {
+	Marks         []MigrationMark `json:"Marks,omitzero"`
+	MirroredIndex int             `json:"MirroredIndex,omitzero"`
+
+	// Queries Prepared queries with their IDs.
+	Queries  []map[string]any `json:"Queries,omitzero"`
+	Report   MigrationReport  `json:"Report,omitzero"`
+	Unmarked []string         `json:"Unmarked,omitzero"`
+}
+
+// MigrationReport defines model for MigrationReport.
+type MigrationReport struct {
+	// Lag Nanoseconds, in whole seconds.
+	Lag      int             `json:"Lag,omitzero"`
+	NextStep string          `json:"NextStep,omitzero"`
+	OnConsul MigrationSample `json:"OnConsul,omitzero"`
+	OnKonsul MigrationSample `json:"OnKonsul,omitzero"`
+	Problems MigrationSample `json:"Problems,omitzero"`
+}
+
+// MigrationSample defines model for MigrationSample.
+type MigrationSample struct {
+	Count int `json:"Count,omitzero"`
+
+	// Names The first 50.
+	Names []string `json:"Names,omitzero"`
+}
+
+// MigrationStart defines model for MigrationStart.
+type MigrationStart struct {
+	Consul MigrationConsul `json:"Consul"`
+
+	// ConsulIndex A recent index of Consul.
+	ConsulIndex int `json:"ConsulIndex,omitzero"`
+}
+
+// MigrationStep defines model for MigrationStep.
+type MigrationStep struct {
+	// Attempt The index that prepare has returned.
+	Attempt int `json:"Attempt,omitzero"`
+
+	// ConsulIndex A recent index of Consul.
+	ConsulIndex int `json:"ConsulIndex,omitzero"`
+
+	// LateIndex For commit, the state's LateIndex before Consul was last read.
+	LateIndex int `json:"LateIndex,omitzero"`
+
+	// Limit A string such as "10s" or "1m30s", or nanoseconds.
+	Limit Duration `json:"Limit,omitzero"`
+
+	// Queries For commit, the prepared queries that have a session.
+	Queries []map[string]any `json:"Queries,omitzero"`
 }
 
 // NamedPort defines model for NamedPort.

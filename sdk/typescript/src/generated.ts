@@ -836,6 +836,80 @@ export interface components {
             Equal?: boolean;
             Repairs?: number;
         };
+        MigrationConsul: {
+            /** The API addresses of Consul's servers, as IP:PORT. */
+            Servers?: string[];
+            HTTPS?: boolean;
+            /** The CA certificates in PEM. Defaults to those that health checks trust. */
+            CA?: string;
+            /** The name in the servers' certificates. Defaults to their address, or with UseAgentCertificate to server.DATACENTER.DOMAIN. */
+            ServerName?: string;
+            /** Use each server's own RPC certificate and CAs. */
+            UseAgentCertificate?: boolean;
+            /** From each server to each of Consul's. Defaults to 160. */
+            MaxConnections?: number;
+        };
+        MigrationSample: {
+            Count?: number;
+            /** The first 50. */
+            Names?: string[];
+        };
+        MigrationReport: {
+            OnConsul?: components["schemas"]["MigrationSample"];
+            OnKonsul?: components["schemas"]["MigrationSample"];
+            Problems?: components["schemas"]["MigrationSample"];
+            /** Nanoseconds, in whole seconds. */
+            Lag?: number;
+            NextStep?: string;
+        };
+        Migration: {
+            /**  */
+            Phase?: "none" | "forwarding" | "preparing" | "holding" | "cut-over";
+            Consul?: components["schemas"]["MigrationConsul"];
+            Report?: components["schemas"]["MigrationReport"];
+            Attempt?: number;
+            LateIndex?: number;
+            WantedIndex?: number;
+            MirroredIndex?: number;
+            /** The report is out of date unless this is true. */
+            BridgeActive?: boolean;
+            /** False in a secondary datacenter. */
+            OwnsACLs?: boolean;
+        };
+        MigrationStart: {
+            Consul: components["schemas"]["MigrationConsul"];
+            /** A recent index of Consul. */
+            ConsulIndex?: number;
+        };
+        MigrationStep: {
+            /** The index that prepare has returned. */
+            Attempt?: number;
+            Limit?: components["schemas"]["Duration"];
+            /** A recent index of Consul. */
+            ConsulIndex?: number;
+            /** For commit, the state's LateIndex before Consul was last read. */
+            LateIndex?: number;
+            /** For commit, the prepared queries that have a session. */
+            Queries?: Record<string, unknown>[];
+        };
+        MigrationImport: {
+            Attempt: number;
+            /** Each as the body that creates one, with its ID. */
+            Sessions?: Record<string, unknown>[];
+            Deleted?: string[];
+            Keys?: components["schemas"]["KvEntry"][];
+            /** The keys that cannot be locked for LockDelay. */
+            Delayed?: string[];
+            LockDelay?: components["schemas"]["Duration"];
+        };
+        MigrationMirror: {
+            Marks?: components["schemas"]["MigrationMark"][];
+            Unmarked?: string[];
+            /** Prepared queries with their IDs. */
+            Queries?: Record<string, unknown>[];
+            MirroredIndex?: number;
+            Report?: components["schemas"]["MigrationReport"];
+        };
         DrPair: {
             /** Defaults to the datacenter that serves the request. */
             Primary?: string;
@@ -2028,6 +2102,12 @@ export interface components {
                 Reason?: string;
             }[];
         };
+        MigrationMark: {
+            Name?: string;
+            Value?: string | null;
+            /** Format: uint64 */
+            Index?: bigint;
+        };
         Namespace: {
             Name?: string;
             Description?: string;
@@ -2556,6 +2636,8 @@ export const schemaShapes: Record<string, Shape> = {
     "AclReplication": {"ReplicatedIndex":true,"ReplicatedRoleIndex":true,"ReplicatedTokenIndex":true},
     "ReplicationStream": {"ReplicatedIndex":true},
     "ReplicationStatus": {"Primary":"ReplicationRole","DR":"ReplicationRole","Streams":"ReplicationStream"},
+    "MigrationImport": {"Keys":"KvEntry"},
+    "MigrationMirror": {"Marks":"MigrationMark"},
     "DrStatus": {"State":"ReplicationRole","Replication":"ReplicationStream"},
     "AclAssignment": {"CreateIndex":true,"ModifyIndex":true},
     "AclAuthMethod": {"CreateIndex":true,"ModifyIndex":true},
@@ -2596,6 +2678,7 @@ export const schemaShapes: Record<string, Shape> = {
     "KvMatch": {"Size":true,"ModifyIndex":true},
     "KvSchema": {"Version":true,"OldestVersion":true,"CreateIndex":true,"ModifyIndex":true,"Violations":{"Version":true}},
     "KvSchemaVerdict": {"Violations":{"Version":true}},
+    "MigrationMark": {"Index":true},
     "Namespace": {"Quota":{"Keys":true,"Bytes":true,"Instances":true,"Sessions":true,"Watches":true,"RequestsPerSecond":true,"Burst":true},"CreateIndex":true,"ModifyIndex":true},
     "Node": {"CreateIndex":true,"ModifyIndex":true},
     "PortalService": {"Instances":true,"Healthy":true,"Unchecked":true,"Nodes":true,"Rules":true},
@@ -2626,6 +2709,7 @@ export const responseShapes: Record<string, Shape> = {
     "GET /v1/operator/autopilot/state": "AutopilotState",
     "GET /v1/connect/intentions/exact": "Intention",
     "GET /v1/connect/intentions/match": {"*":"Intention"},
+    "GET /v1/operator/migration/marks": "MigrationMark",
     "GET /v1/catalog/node-services/{node}": {"Node":"Node","Services":"Service"},
     "PUT /v1/acl/assignment/{id}/extend": "AclAssignment",
     "GET /v1/remediation/policies": "RemediationPolicy",

@@ -704,6 +704,69 @@ class ReplicationVerification(TypedDict):
     Repairs: NotRequired[int]
 
 
+class MigrationConsul(TypedDict):
+    Servers: NotRequired[list[str]]
+    """The API addresses of Consul's servers, as IP:PORT."""
+    HTTPS: NotRequired[bool]
+    CA: NotRequired[str]
+    """The CA certificates in PEM. Defaults to those that health checks trust."""
+    ServerName: NotRequired[str]
+    """The name in the servers' certificates. Defaults to their address, or with UseAgentCertificate to server.DATACENTER.DOMAIN."""
+    UseAgentCertificate: NotRequired[bool]
+    """Use each server's own RPC certificate and CAs."""
+    MaxConnections: NotRequired[int]
+    """From each server to each of Consul's. Defaults to 160."""
+
+
+class MigrationSample(TypedDict):
+    Count: NotRequired[int]
+    Names: NotRequired[list[str]]
+    """The first 50."""
+
+
+class MigrationReport(TypedDict):
+    OnConsul: NotRequired[MigrationSample]
+    OnKonsul: NotRequired[MigrationSample]
+    Problems: NotRequired[MigrationSample]
+    Lag: NotRequired[int]
+    """Nanoseconds, in whole seconds."""
+    NextStep: NotRequired[str]
+
+
+class Migration(TypedDict):
+    Phase: NotRequired[
+        Literal['none', 'forwarding', 'preparing', 'holding', 'cut-over']
+    ]
+    Consul: NotRequired[MigrationConsul]
+    Report: NotRequired[MigrationReport]
+    Attempt: NotRequired[int]
+    LateIndex: NotRequired[int]
+    WantedIndex: NotRequired[int]
+    MirroredIndex: NotRequired[int]
+    BridgeActive: NotRequired[bool]
+    """The report is out of date unless this is true."""
+    OwnsACLs: NotRequired[bool]
+    """False in a secondary datacenter."""
+
+
+class MigrationStart(TypedDict):
+    Consul: MigrationConsul
+    ConsulIndex: NotRequired[int]
+    """A recent index of Consul."""
+
+
+class MigrationStep(TypedDict):
+    Attempt: NotRequired[int]
+    """The index that prepare has returned."""
+    Limit: NotRequired[Duration]
+    ConsulIndex: NotRequired[int]
+    """A recent index of Consul."""
+    LateIndex: NotRequired[int]
+    """For commit, the state's LateIndex before Consul was last read."""
+    Queries: NotRequired[list[dict[str, Any]]]
+    """For commit, the prepared queries that have a session."""
+
+
 class DrPair(TypedDict):
     Primary: NotRequired[str]
     """Defaults to the datacenter that serves the request."""
@@ -1821,6 +1884,12 @@ class KvSchemaVerdict(TypedDict):
     Violations: NotRequired[list[KvSchemaVerdictViolation]]
 
 
+class MigrationMark(TypedDict):
+    Name: NotRequired[str]
+    Value: NotRequired[str | None]
+    Index: NotRequired[int]
+
+
 class NamespaceACLsPolicyDefault(TypedDict):
     ID: NotRequired[str]
     Name: NotRequired[str]
@@ -2405,6 +2474,26 @@ class ReplicationStatus(TypedDict):
     Streams: NotRequired[list[ReplicationStream]]
     SplitBrain: NotRequired[list[str]]
     Conflicts: NotRequired[int]
+
+
+class MigrationImport(TypedDict):
+    Attempt: int
+    Sessions: NotRequired[list[dict[str, Any]]]
+    """Each as the body that creates one, with its ID."""
+    Deleted: NotRequired[list[str]]
+    Keys: NotRequired[list[KvEntry]]
+    Delayed: NotRequired[list[str]]
+    """The keys that cannot be locked for LockDelay."""
+    LockDelay: NotRequired[Duration]
+
+
+class MigrationMirror(TypedDict):
+    Marks: NotRequired[list[MigrationMark]]
+    Unmarked: NotRequired[list[str]]
+    Queries: NotRequired[list[dict[str, Any]]]
+    """Prepared queries with their IDs."""
+    MirroredIndex: NotRequired[int]
+    Report: NotRequired[MigrationReport]
 
 
 class DrStatus(TypedDict):
