@@ -11,6 +11,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
@@ -232,6 +233,17 @@ void WatchFiles(reactor::RealWorld& world, const env::Env& env, const Process& p
   }
 }
 
+// Without them, a machine in maintenance would get traffic.
+void WarnOfConsulState(const env::Env& env) {
+  const auto has_files = [&](const char* folder) {
+    return !env.disk.List(folder).value_or(std::vector<std::string>()).empty();
+  };
+  if (has_files("agent") || !(has_files("services") || has_files("checks"))) return;
+  env.logger.Warn("agent",
+                  "Consul's API registrations and maintenance mode are not imported; run "
+                  "`konsulctl migrate services` with the data directory");
+}
+
 // On a fiber.
 absl::Status RunNode(reactor::RealWorld& world, const env::Env& env, Process& process,
                      node::Options options, const Config& config, faults::FaultyEnv* faulty) {
@@ -247,6 +259,7 @@ absl::Status RunNode(reactor::RealWorld& world, const env::Env& env, Process& pr
   } else if (config.max_agents > 0) {
     env.logger.Warn("config", "limits.max_agents applies only to servers");
   }
+  WarnOfConsulState(env);
   const ServiceManager manager;
   options.on_serving = [&] { manager.Tell("READY=1"); };
   fiber::Group signals(world.scheduler());

@@ -6,6 +6,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/substitute.h"
 #include "cmd/client/address.h"
 #include "cmd/konsulctl/json.h"
 #include "core/base/status.h"
@@ -91,7 +92,12 @@ absl::Status Api::Explain(const absl::Status& error, const http::Request& reques
   if (error.ok() || absl::IsCancelled(error)) return error;
   std::string text = absl::StrCat("Error! ", error.message());
   if (options_.tls_network != nullptr && absl::StrContains(text, "certificate")) {
-    absl::StrAppend(&text, "\nCheck -ca-file, -tls-server-name, -client-cert and -client-key.");
+    absl::StrAppend(&text,
+                    absl::Substitute(
+                        "\nCheck -$0ca-file, -$0tls-server-name, -$0client-cert and -$0client-key.",
+                        options_.is_source ? "from-" : ""));
+  } else if (!client_.maybe_sent() && options_.is_source) {
+    absl::StrAppend(&text, ". Is the agent running? -from names its HTTP API.");
   } else if (!client_.maybe_sent()) {
     absl::StrAppend(
         &text, "\nIs the agent running? Use -http-addr or KONSUL_HTTP_ADDR for another address.");

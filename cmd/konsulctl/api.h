@@ -53,6 +53,7 @@ class Api {
     std::optional<std::string> idempotency_key = {};
     std::string automation = {};  // the program that acts for the user, for the audit log
     bool own_copy = false;        // during a migration, no request goes on to Consul
+    bool is_source = false;       // the flags that name it begin with -from
     // Set by Open.
     std::string address;                        // as written
     std::shared_ptr<env::Network> tls_network;  // shared by copies; null without TLS

@@ -96,6 +96,7 @@ std::vector<Command> BasicCommands() {
           MigrateStart(),
           MigrateBridge(),
           MigrateStatus(),
+          MigrateMachine(),
           MigrateCutOver(),
           MigrateFinish(),
           MigrateAbort(),

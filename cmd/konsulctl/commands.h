@@ -75,6 +75,7 @@ Command MigrateCheck();
 Command MigrateCopy();
 Command MigrateCutOver();
 Command MigrateFinish();
+Command MigrateMachine();
 Command MigrateServices();
 Command MigrateStart();
 Command MigrateStatus();

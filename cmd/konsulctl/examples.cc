@@ -139,8 +139,13 @@ backup download /var/backups/konsul latest.snap
 backup drill /var/backups/konsul
 migrate check -from=10.0.0.2:8500
 migrate copy -from=10.0.0.2:8500 -follow
+migrate start -from=10.0.0.2:8500
 migrate bridge -from=10.0.0.2:8500
 migrate status -from=10.0.0.2:8500
+migrate machine -to=konsul /var/lib/consul
+migrate cutover -from=10.0.0.2:8500 -observe=5m
+migrate finish -from=10.0.0.2:8500
+migrate abort -from=10.0.0.2:8500
 migrate services /var/lib/consul
 replication status
 replication verify

@@ -27,22 +27,6 @@ namespace {
 
 using flags::Kind;
 
-// Where the names are the user's, or zero is not the default, an empty member has a meaning.
-void DropEmptyMembers(boost::json::value& value) {
-  constexpr absl::string_view kKeptWhole[] = {"Meta",    "NodeMeta", "ServiceMeta", "Config",
-                                              "Weights", "Header",   "Subsets",     "Splits"};
-  if (boost::json::array* list = value.if_array()) std::ranges::for_each(*list, DropEmptyMembers);
-  if (!value.is_object()) return;
-  boost::json::object kept;
-  for (auto& member : value.get_object()) {
-    const absl::string_view key(member.key().data(), member.key().size());
-    if (!std::ranges::contains(kKeptWhole, key)) DropEmptyMembers(member.value());
-    const record::JsonView view(member.value());
-    if (!view.IsEmpty()) kept[member.key()] = std::move(member.value());
-  }
-  value = std::move(kept);
-}
-
 // Whether it was taken.
 absl::StatusOr<bool> Put(Api& api, Api::Question question, const std::string& what,
                          Refused& refused) {
@@ -146,7 +130,7 @@ absl::StatusOr<Outcome> RunCopy(Api& api, const flags::Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const size_t queries, CopyQueries(*other, api, copied.refused));
   if (queries > 0) absl::StrAppend(&out, "Prepared queries: ", queries, " written\n");
   KONSUL_ASSIGN_OR_RETURN(const std::string entries,
-                          CopyConfigEntries(*other, api, copied.refused));
+                          CopyConfigEntries(*other, api, remove, copied.refused));
   out += entries;
   const auto locked =
       std::ranges::count_if(there, [](const auto& each) { return !each.second.session.empty(); });
@@ -155,6 +139,22 @@ absl::StatusOr<Outcome> RunCopy(Api& api, const flags::Parsed& parsed) {
 }
 
 }  // namespace
+
+// Where the names are the user's, or zero is not the default, an empty member has a meaning.
+void DropEmptyMembers(boost::json::value& value) {
+  constexpr absl::string_view kKeptWhole[] = {"Meta",    "NodeMeta", "ServiceMeta", "Config",
+                                              "Weights", "Header",   "Subsets",     "Splits"};
+  if (boost::json::array* list = value.if_array()) std::ranges::for_each(*list, DropEmptyMembers);
+  if (!value.is_object()) return;
+  boost::json::object kept;
+  for (auto& member : value.get_object()) {
+    const absl::string_view key(member.key().data(), member.key().size());
+    if (!std::ranges::contains(kKeptWhole, key)) DropEmptyMembers(member.value());
+    const record::JsonView view(member.value());
+    if (!view.IsEmpty()) kept[member.key()] = std::move(member.value());
+  }
+  value = std::move(kept);
+}
 
 absl::StatusOr<http::Response> SendCopy(Api& destination, Api::Question request) {
   KONSUL_ASSIGN_OR_RETURN(http::Response response, destination.Send(request));

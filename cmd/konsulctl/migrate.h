@@ -5,6 +5,7 @@
 #include <boost/json/object.hpp>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -29,6 +30,7 @@ absl::StatusOr<Clusters> OpenClusters(const Api& api, const flags::Parsed& parse
 using Refused = std::map<std::string, std::string>;
 std::string DescribeRefused(const Refused& refused);  // one line for each
 
+void DropEmptyMembers(boost::json::value& value);  // at all depths
 // Writes a JSON body. Consul refuses members that it does not know, so it then gets the body
 // without the empty ones. Suspends.
 absl::StatusOr<http::Response> SendCopy(Api& destination, Api::Question request);
@@ -39,11 +41,14 @@ enum class Mirrors : uint8_t { kKeep, kReplace };
 absl::StatusOr<size_t> CopyNodes(Api& source, Api& destination, Mirrors mirrors, Refused& refused);
 
 // The source's config entries and intentions, ready to be written, in the order of mesh::Kinds().
-// Adds unreadable lists to `refused`, and a line for each omitted field to `notes`. Suspends.
-absl::StatusOr<std::vector<boost::json::object>> ReadConfigEntries(Api& source, Refused& refused,
-                                                                   std::string& notes);
-// Writes those entries, and returns lines for the report. Suspends.
-absl::StatusOr<std::string> CopyConfigEntries(Api& source, Api& destination, Refused& refused);
+// Adds unreadable lists to `refused`, and a line for each omitted field to `notes`. `absent` has
+// the paths that the source lacks, which it would log as errors again. Suspends.
+absl::StatusOr<std::vector<boost::json::object>> ReadConfigEntries(
+    Api& source, Refused& refused, std::string& notes, std::set<std::string>* absent = nullptr);
+// Writes those entries, and returns lines for the report. `remove` deletes the other intentions of
+// a Consul before 1.9. Suspends.
+absl::StatusOr<std::string> CopyConfigEntries(Api& source, Api& destination, bool remove,
+                                              Refused& refused);
 std::string EntryTitle(const boost::json::object& entry);  // config entry KIND/NAME
 
 }  // namespace konsul::ctl

@@ -47,6 +47,10 @@ absl::StatusOr<Survey> TakeSurvey(Bridge& bridge) {
     progress.Take(name, both);
     if (!both.for_consul.is_empty() || !both.for_konsul.is_empty()) progress.behind.insert(name);
   }
+  KONSUL_ASSIGN_OR_RETURN(const auto left, bridge.consul().LeftMembers());
+  for (const std::string& name : left) {
+    if (!names.contains(name)) progress.failed.insert(name);
+  }
   return survey;
 }
 
@@ -74,7 +78,7 @@ absl::StatusOr<Outcome> RunStatus(Api& api, const flags::Parsed& parsed) {
   const char* owner = phase == "cut-over" ? "Konsul" : "Consul";
   std::vector<std::vector<std::string>> rows = {
       {"Owner of keys and locks", phase == "none" ? "not shared" : owner, ""},
-      {"Bridge", progress.has_bridge ? "active" : "not running", ""},
+      {"Bridge", progress.has_bridge ? "active" : "none is active", ""},
       {"Lag", lag, ""}};
   const auto add = [&](const char* key, const char* title, const std::set<std::string>& names) {
     json[key] = boost::json::value_from(names);
@@ -83,7 +87,7 @@ absl::StatusOr<Outcome> RunStatus(Api& api, const flags::Parsed& parsed) {
   add("OnConsul", "Machines on Consul", progress.on_consul);
   add("OnKonsul", "Machines on Konsul", progress.on_konsul);
   add("OnBoth", "Machines on both", progress.on_both);
-  add("Failed", "Failed Consul agents", progress.failed);
+  add("Failed", "Machines on neither", progress.failed);
   add("Behind", "Nodes not yet mirrored", progress.behind);
   outcome.out = Table(rows);
   for (const std::string& problem : problems)
@@ -98,6 +102,7 @@ enum class Winner : uint8_t { kConsul, kKonsul };
 // Empty if the other cluster is no longer needed.
 std::string WhyNotEnd(const Survey& survey, Winner winner) {
   const Progress& progress = survey.progress;
+  if (survey.phase == "none") return "No migration is in progress, so nothing was changed.";
   if (winner == Winner::kKonsul && survey.phase != "cut-over")
     return "There was no cut-over. Run `konsulctl migrate cutover` first.";
   if (winner == Winner::kConsul && survey.phase == "cut-over")

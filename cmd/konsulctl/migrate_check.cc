@@ -40,10 +40,11 @@ std::vector<flags::Flag> WithFromFlags(const std::vector<flags::Flag>& own) {
 }
 
 absl::StatusOr<std::unique_ptr<Api>> OtherCluster(const Api& api, const flags::Parsed& parsed) {
-  if (!parsed.Has("from")) return absl::InvalidArgumentError("which cluster? -from=ADDR");
+  if (parsed.Get("from").empty()) return absl::InvalidArgumentError("which cluster? -from=ADDR");
   // Inherits nothing from `api`: each cluster sees only its own credentials.
   Api::Options options = {.token = parsed.Get("from-token"),
-                          .name_space = parsed.Get("from-namespace")};
+                          .name_space = parsed.Get("from-namespace"),
+                          .is_source = true};
   if (options.token.empty() && parsed.Has("from-token-file")) {
     KONSUL_ASSIGN_OR_RETURN(options.token, ReadFile(parsed.Get("from-token-file")));
     absl::StripAsciiWhitespace(&options.token);
@@ -63,7 +64,7 @@ absl::StatusOr<std::unique_ptr<Api>> OtherCluster(const Api& api, const flags::P
   }
   return absl::FailedPreconditionError(absl::StrCat(
       "Error! ", server.ToString(), " does not answer /v1/status/leader as it should (",
-      reply.status, "); is it a Consul or Konsul agent?"));
+      reply.status, "); is it a Consul or Konsul agent? For HTTPS, begin -from with https://"));
 }
 
 namespace {
@@ -195,6 +196,7 @@ absl::StatusOr<Outcome> RunCheck(Api& api, const flags::Parsed& parsed) {
     absl::StrAppend(&notes, "A copy would skip: ", what, ": ", why, "\n");
   }
   all = all && refused.empty();
+  notes += "Note: a gradual migration also keeps sessions, locks and the IDs of queries.\n";
   Outcome outcome = Outcome::Ok(Table(rows) + notes);
   if (acls_there && !acls_here.ok()) {
     absl::StrAppend(&outcome.out, "Note: the copy needs ACLs enabled at ", api.address(),

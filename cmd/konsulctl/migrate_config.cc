@@ -21,7 +21,9 @@ using Entries = std::vector<json::object>;
 constexpr absl::string_view kOtherKinds[] = {"sameness-group", "file-system-certificate",
                                              "control-plane-request-limit", "rate-limit"};
 
-absl::StatusOr<Entries> ListAt(Api& source, const std::string& path, Refused& refused) {
+absl::StatusOr<Entries> ListAt(Api& source, const std::string& path, Refused& refused,
+                               std::set<std::string>* lacking = nullptr) {
+  if (lacking != nullptr && lacking->contains(path)) return Entries();
   KONSUL_ASSIGN_OR_RETURN(const http::Response reply, source.Send({.path = path}));
   if (reply.status == 403 || reply.headers.Get("X-Consul-Results-Filtered-By-ACLs") == "true") {
     refused[path] = "-from-token cannot read all of it; use a management token";
@@ -32,12 +34,15 @@ absl::StatusOr<Entries> ListAt(Api& source, const std::string& path, Refused& re
   const bool absent = reply.status == 404 || absl::StrContains(why, "invalid config entry kind") ||
                       absl::StrContains(why, "connect must be enabled");
   if (!absent) refused.emplace(path, UnexpectedReply(reply).message());
+  if (absent && lacking != nullptr) lacking->insert(path);
   return Entries();
 }
 
 // Before Consul 1.9, intentions are not config entries.
-absl::StatusOr<Entries> LegacyIntentions(Api& source, Refused& refused) {
-  KONSUL_ASSIGN_OR_RETURN(const Entries all, ListAt(source, "/v1/connect/intentions", refused));
+absl::StatusOr<Entries> LegacyIntentions(Api& source, Refused& refused,
+                                         std::set<std::string>* absent) {
+  KONSUL_ASSIGN_OR_RETURN(const Entries all,
+                          ListAt(source, "/v1/connect/intentions", refused, absent));
   const std::string& named = source.options().name_space;
   const std::string own = named.empty() ? "default" : named;
   std::map<std::string, json::array> sources;
@@ -62,6 +67,57 @@ absl::StatusOr<Entries> LegacyIntentions(Api& source, Refused& refused) {
   return entries;
 }
 
+// The reverse, for the way back. Takes the intentions out of `entries`.
+absl::Status WriteLegacyIntentions(Api& consul, Entries& entries, bool remove, Refused& refused) {
+  constexpr char kPath[] = "/v1/connect/intentions";
+  KONSUL_ASSIGN_OR_RETURN(const Entries listed, ListAt(consul, kPath, refused));
+  const auto title = [](const json::object& each) {
+    return absl::StrCat("intention ", Text(each, "SourceName"), " => ",
+                        Text(each, "DestinationName"));
+  };
+  const auto send = [&](const char* method, const json::object& intention) -> absl::Status {
+    const std::string id = Text(intention, "ID");
+    KONSUL_ASSIGN_OR_RETURN(
+        const http::Response reply,
+        consul.Send(
+            {method, id.empty() ? kPath : absl::StrCat(kPath, "/", id), {}, serialize(intention)}));
+    if (reply.status != 200) refused[title(intention)] = reply.body;
+    return absl::OkStatus();
+  };
+  std::map<std::string, json::object> others;
+  for (const json::object& each : listed) others[title(each)] = each;
+  for (json::object& entry : std::exchange(entries, {})) {
+    if (Text(entry, "Kind") != mesh::kServiceIntentions) {
+      entries.push_back(std::move(entry));
+      continue;
+    }
+    for (const json::object& source : Objects(entry, "Sources")) {
+      json::object wanted = {{"SourceName", Text(source, "Name")},
+                             {"DestinationName", Text(entry, "Name")},
+                             {"SourceType", "consul"},
+                             {"Action", Text(source, "Action")},
+                             {"Description", Text(source, "Description")}};
+      const auto present = others.extract(title(wanted));
+      const bool is_elsewhere = !Text(source, "Peer").empty() ||
+                                record::JsonView(source, "Namespace").Text("default") != "default";
+      if (is_elsewhere || Text(source, "Action").empty()) {
+        refused[title(wanted)] =
+            "this Consul has no permissions, peers or namespaces in intentions";
+        continue;
+      }
+      if (!present.empty()) {
+        if (Text(present.mapped(), "Action") == Text(wanted, "Action")) continue;
+        for (const char* key : {"ID", "Meta"}) wanted[key] = present.mapped()[key];
+      }
+      KONSUL_RETURN_IF_ERROR(send(present.empty() ? "POST" : "PUT", wanted));
+    }
+  }
+  for (const auto& [name, intention] : others) {
+    if (remove) KONSUL_RETURN_IF_ERROR(send("DELETE", intention));
+  }
+  return absl::OkStatus();
+}
+
 // Only the API for intentions with IDs accepts Meta.
 void DropIntentionMeta(json::object& entry, std::string& notes) {
   json::value* sources = entry.if_contains("Sources");
@@ -84,7 +140,8 @@ std::string EntryTitle(const json::object& entry) {
   return absl::StrCat("config entry ", Text(entry, "Kind"), name.empty() ? "" : "/", name);
 }
 
-absl::StatusOr<Entries> ReadConfigEntries(Api& source, Refused& refused, std::string& notes) {
+absl::StatusOr<Entries> ReadConfigEntries(Api& source, Refused& refused, std::string& notes,
+                                          std::set<std::string>* absent) {
   std::vector<absl::string_view> kinds;
   for (const mesh::KindFields& each : mesh::Kinds()) kinds.push_back(each.kind);
   for (const absl::string_view kind : kOtherKinds) {
@@ -93,9 +150,9 @@ absl::StatusOr<Entries> ReadConfigEntries(Api& source, Refused& refused, std::st
   Entries all;
   for (const absl::string_view kind : kinds) {
     const std::string path = absl::StrCat("/v1/config/", kind);
-    KONSUL_ASSIGN_OR_RETURN(Entries entries, ListAt(source, path, refused));
+    KONSUL_ASSIGN_OR_RETURN(Entries entries, ListAt(source, path, refused, absent));
     if (kind == mesh::kServiceIntentions && entries.empty() && !refused.contains(path)) {
-      KONSUL_ASSIGN_OR_RETURN(entries, LegacyIntentions(source, refused));
+      KONSUL_ASSIGN_OR_RETURN(entries, LegacyIntentions(source, refused, absent));
     }
     for (json::object& entry : entries) {
       // The member would override -namespace.
@@ -107,10 +164,16 @@ absl::StatusOr<Entries> ReadConfigEntries(Api& source, Refused& refused, std::st
   return all;
 }
 
-absl::StatusOr<std::string> CopyConfigEntries(Api& source, Api& destination, Refused& refused) {
+absl::StatusOr<std::string> CopyConfigEntries(Api& source, Api& destination, bool remove,
+                                              Refused& refused) {
   std::string notes;
   KONSUL_ASSIGN_OR_RETURN(Entries pending, ReadConfigEntries(source, refused, notes));
   const size_t total = pending.size();
+  KONSUL_ASSIGN_OR_RETURN(
+      const http::Response known,
+      destination.Send({.path = absl::StrCat("/v1/config/", mesh::kServiceIntentions)}));
+  if (known.status != 200 && absl::StrContains(known.body, "invalid config entry kind"))
+    KONSUL_RETURN_IF_ERROR(WriteLegacyIntentions(destination, pending, remove, refused));
   if (total == 0) return "";
   const std::string space = absl::AsciiStrToLower(destination.options().name_space);
   // An entry may depend on a later one, such as a resolver on another's subset.

@@ -48,10 +48,11 @@ absl::StatusOr<std::vector<std::string>> ServersOf(Side& consul, const flags::Pa
 absl::StatusOr<boost::json::object> UpstreamOf(Side& consul, const flags::Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const std::vector<std::string> servers, ServersOf(consul, parsed));
   boost::json::object upstream = {{"Servers", boost::json::value_from(servers)}};
-  if (uint64_t most = 0; absl::SimpleAtoi(parsed.Get("max-connections"), &most)) {
+  if (uint64_t most = 0;
+      absl::SimpleAtoi(parsed.Get("max-connections"), &most) && most >= 8 && most <= 4096) {
     upstream["MaxConnections"] = most;
   } else if (parsed.Has("max-connections")) {
-    return absl::InvalidArgumentError("-max-connections must be a number");
+    return absl::InvalidArgumentError("-max-connections must be a number from 8 to 4096");
   }
   if (consul.api().options().tls_network == nullptr) return upstream;
   const client::TlsSettings& tls = consul.api().options().tls;
@@ -73,9 +74,14 @@ absl::StatusOr<Outcome> RunStart(Api& api, const flags::Parsed& parsed) {
   Side consul(Origin::kConsul, *clusters.consul), konsul(Origin::kKonsul, *clusters.konsul);
   KONSUL_ASSIGN_OR_RETURN(const boost::json::object upstream, UpstreamOf(consul, parsed));
   KONSUL_RETURN_IF_ERROR(bridge::StartMigration(consul, konsul, upstream));
-  return Outcome::Ok(absl::StrCat("Consul owns the keys, sessions and locks, at ",
-                                  absl::StrJoin(JsonView(upstream, "Servers").Texts(), ", "),
-                                  ".\nNext step: Start `konsulctl migrate bridge`.\n"));
+  Outcome outcome =
+      Outcome::Ok(absl::StrCat("Consul owns the keys, sessions and locks, at ",
+                               absl::StrJoin(JsonView(upstream, "Servers").Texts(), ", "),
+                               ".\nNext step: Start `konsulctl migrate bridge`.\n"));
+  const auto keys = bridge::ReadKeys(consul);
+  const absl::Status names = keys.ok() ? bridge::CheckKeyNames(consul, *keys) : keys.status();
+  if (!names.ok()) outcome.AddNote(absl::StrCat("Warning: ", names.message()));
+  return outcome;
 }
 
 absl::StatusOr<Outcome> RunCutOver(Api& api, client::Host& host, const flags::Parsed& parsed) {

@@ -1,4 +1,6 @@
 // What programs have registered with an agent of Consul, from the files in which that one keeps it.
+#include "cmd/konsulctl/migrate_services.h"
+
 #include <algorithm>
 #include <boost/json.hpp>
 #include <filesystem>
@@ -20,41 +22,8 @@
 namespace konsul::ctl {
 namespace {
 
-struct Check {
-  std::string service_id;  // empty: of the node
-  // As the API takes it. A check without one is what Consul remembers maintenance by.
-  boost::json::object definition;
-  std::string reason;  // of maintenance
-  std::string token;
-};
-
-// By their IDs.
-struct Kept {
-  std::map<std::string, boost::json::object> services;
-  std::map<std::string, Check> checks;
-  std::map<std::string, std::string> service_tokens;
-  std::vector<std::string> problems;  // files that are not understood
-};
-
-// The files in a folder of Consul's data directory, in the order of their names; NotFound without
-// the folder.
-absl::StatusOr<std::vector<std::string>> FilesIn(const std::filesystem::path& folder) {
-  std::error_code error;
-  std::vector<std::string> files;
-  for (std::filesystem::directory_iterator each(folder, error), end; !error && each != end;
-       each.increment(error)) {
-    // Those that end so were being written when the agent was killed.
-    const std::string path = each->path().string();
-    if (each->is_regular_file() && !absl::EndsWith(path, "tmp")) files.push_back(path);
-  }
-  if (error == std::errc::no_such_file_or_directory) return absl::NotFoundError(folder.string());
-  if (error) {
-    return absl::PermissionDeniedError(
-        absl::StrCat("Error! cannot read ", folder.string(), ": ", error.message()));
-  }
-  std::sort(files.begin(), files.end());
-  return files;
-}
+using Kept = ConsulRegistrations;
+using Check = Kept::Check;
 
 const boost::json::object* ObjectIn(const boost::json::object& object, const char* key) {
   const auto* value = object.if_contains(key);
@@ -102,29 +71,6 @@ bool AddCheck(const boost::json::object& file, Kept& kept) {
     check.definition[key] = Text(*row, key);
   }
   return true;
-}
-
-absl::StatusOr<Kept> ReadKept(const std::filesystem::path& directory) {
-  Kept kept;
-  size_t folders = 0;
-  using Add = bool (*)(const boost::json::object&, Kept&);
-  for (const auto& [folder, add] :
-       {std::pair<const char*, Add>("services", AddService), {"checks", AddCheck}}) {
-    const absl::StatusOr<std::vector<std::string>> files = FilesIn(directory / folder);
-    if (absl::IsNotFound(files.status())) continue;
-    if (!files.ok()) return files.status();
-    ++folders;
-    for (const std::string& path : *files) {
-      KONSUL_ASSIGN_OR_RETURN(const std::string text, ReadFile(path));
-      const absl::StatusOr<boost::json::object> file = ParseObject(text);
-      if (file.ok() && add(*file, kept)) continue;
-      kept.problems.push_back(absl::StrCat(path, " is not as Consul writes it"));
-    }
-  }
-  if (folders > 0) return kept;
-  return absl::NotFoundError(
-      absl::StrCat("Error! ", directory.string(),
-                   " has neither services/ nor checks/; is it the data_dir of a Consul agent?"));
 }
 
 // Brings to an agent what it does not have yet.
@@ -247,11 +193,53 @@ class Registrar {
 };
 
 absl::StatusOr<Outcome> RunServices(Api& api, const flags::Parsed& parsed) {
-  KONSUL_ASSIGN_OR_RETURN(Kept kept, ReadKept(parsed.positional[0]));
+  KONSUL_ASSIGN_OR_RETURN(Kept kept, ReadConsulRegistrations(parsed.positional[0]));
   return Registrar(api, std::move(kept)).Run();
 }
 
 }  // namespace
+
+absl::StatusOr<std::vector<std::string>> FilesIn(const std::filesystem::path& folder) {
+  std::error_code error;
+  std::vector<std::string> files;
+  for (std::filesystem::directory_iterator each(folder, error), end; !error && each != end;
+       each.increment(error)) {
+    // Those that end so were being written when the agent was killed.
+    const std::string path = each->path().string();
+    if (each->is_regular_file() && !absl::EndsWith(path, "tmp")) files.push_back(path);
+  }
+  if (error == std::errc::no_such_file_or_directory) return absl::NotFoundError(folder.string());
+  if (error) {
+    return absl::PermissionDeniedError(
+        absl::StrCat("Error! cannot read ", folder.string(), ": ", error.message()));
+  }
+  std::sort(files.begin(), files.end());
+  return files;
+}
+
+absl::StatusOr<ConsulRegistrations> ReadConsulRegistrations(
+    const std::filesystem::path& directory) {
+  Kept kept;
+  size_t folders = 0;
+  using Add = bool (*)(const boost::json::object&, Kept&);
+  for (const auto& [folder, add] :
+       {std::pair<const char*, Add>("services", AddService), {"checks", AddCheck}}) {
+    const absl::StatusOr<std::vector<std::string>> files = FilesIn(directory / folder);
+    if (absl::IsNotFound(files.status())) continue;
+    if (!files.ok()) return files.status();
+    ++folders;
+    for (const std::string& path : *files) {
+      KONSUL_ASSIGN_OR_RETURN(const std::string text, ReadFile(path));
+      const absl::StatusOr<boost::json::object> file = ParseObject(text);
+      if (file.ok() && add(*file, kept)) continue;
+      kept.problems.push_back(absl::StrCat(path, " is not as Consul writes it"));
+    }
+  }
+  if (folders > 0) return kept;
+  return absl::NotFoundError(
+      absl::StrCat("Error! ", directory.string(),
+                   " has neither services/ nor checks/; is it the data_dir of a Consul agent?"));
+}
 
 Command MigrateServices() {
   return {

@@ -109,6 +109,7 @@ Agent::Agent(const env::Env& env, Self self, Catalog& catalog, Means means, Agen
 absl::Status Agent::LoadFiles() {
   KONSUL_ASSIGN_OR_RETURN(const std::vector<Registration> all, files_.Load());
   for (Registration registration : all) {
+    if (!registration.service.id.empty()) registration.service.node = state_.node();
     // Earlier versions stored any block as it was sent.
     NormalizeProxy(registration.service).IgnoreError();
     state_.Put(registration, true);

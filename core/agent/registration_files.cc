@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
 #include "absl/types/span.h"
+#include "core/agent/state_file.h"
 #include "core/api/namespaces.h"
 #include "core/base/crc32c.h"
 #include "core/base/fixed.h"
@@ -36,7 +37,28 @@ std::string WithHead(absl::string_view body) {
 
 absl::string_view BodyOf(absl::string_view bytes) { return bytes.substr(kHeadBytes); }
 
+bool IsWhole(absl::string_view file) {
+  return file.size() >= kHeadBytes && absl::StartsWith(file, kMagic) &&
+         GetFixed32(file.data() + kMagic.size()) == Crc32c(BodyOf(file));
+}
+
 }  // namespace
+
+std::string FileOf(const Registration& registration) {
+  return WithHead(record::Encode(registration));
+}
+
+std::string FileOf(const TtlStates& states) { return WithHead(record::Encode(states)); }
+
+absl::StatusOr<Registration> RegistrationIn(absl::string_view file) {
+  if (!IsWhole(file)) return absl::DataLossError("damaged registration");
+  return record::Decode<Registration>(BodyOf(file));
+}
+
+absl::StatusOr<TtlStates> TtlStatesIn(absl::string_view file) {
+  if (!IsWhole(file)) return absl::DataLossError("damaged TTL states");
+  return record::Decode<TtlStates>(BodyOf(file));
+}
 
 std::string RegistrationFiles::PathOf(const absl::AlphaNum& name) const {
   return absl::StrCat(kDirectory, "/", prefix_, name);
@@ -49,10 +71,7 @@ absl::StatusOr<std::string> RegistrationFiles::Read(const std::string& name) {
   if (size < kHeadBytes || size > kBytesMax) return absl::DataLossError("damaged registration");
   std::string content(size, '\0');
   KONSUL_ASSIGN_OR_RETURN(const size_t bytes, file->ReadAt(0, absl::MakeSpan(content)));
-  if (bytes != size || !absl::StartsWith(content, kMagic) ||
-      GetFixed32(content.data() + kMagic.size()) != Crc32c(BodyOf(content))) {
-    return absl::DataLossError("damaged registration");
-  }
+  if (bytes != size || !IsWhole(content)) return absl::DataLossError("damaged registration");
   return content;
 }
 
@@ -113,7 +132,7 @@ absl::Status RegistrationFiles::StorePresence(uint64_t presence) {
 absl::Status RegistrationFiles::RemovePresence() { return disk_.Remove(PathOf(kPresence)); }
 
 absl::Status RegistrationFiles::StoreTtls(const TtlStates& states) {
-  return Write(PathOf(kTtls), WithHead(record::Encode(states)));
+  return Write(PathOf(kTtls), FileOf(states));
 }
 
 absl::StatusOr<TtlStates> RegistrationFiles::TakeTtls() {
@@ -145,7 +164,7 @@ absl::Status RegistrationFiles::Write(const std::string& name, absl::string_view
 
 absl::Status RegistrationFiles::Store(Registration registration) {
   registration.sequence = next_sequence_;
-  const std::string bytes = WithHead(record::Encode(registration));
+  const std::string bytes = FileOf(registration);
   const std::string key = absl::AsciiStrToLower(registration.service.id);
   const auto it = known_.find(key);
   const Known before = it == known_.end() ? Known{} : it->second;

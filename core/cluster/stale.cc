@@ -149,8 +149,9 @@ absl::Status SourceSurvey::Update() {
 
 std::vector<std::string> SourceSurvey::SourcesOf(const catalog::Node& node) const {
   std::vector<std::string> sources;
-  if (MetaOf(node, agent::kExternalNodeMeta) != "true") return sources;
-  if (unchecked_ && unchecked_->contains(state::NodeKey(node.name))) sources.emplace_back(kRunners);
+  const bool is_external = MetaOf(node, agent::kExternalNodeMeta) == "true";
+  if (is_external && unchecked_ && unchecked_->contains(state::NodeKey(node.name)))
+    sources.emplace_back(kRunners);
   if (node.meta.contains(agent::kSyncLockMeta))
     sources.push_back(MetaOf(node, agent::kSyncLockMeta));
   return sources;
@@ -173,8 +174,7 @@ absl::Status SourceSurvey::ScanNodes() {
     const bool is_marked = node.meta.contains(catalog::kStaleSinceMeta);
     has_marks_ |= is_marked;
     has_stray_checks_ |= !is_marked && HasStaleCheck(tables, node);
-    if (MetaOf(node, agent::kExternalNodeMeta) != "true") return true;
-    has_external_ = true;
+    has_external_ |= MetaOf(node, agent::kExternalNodeMeta) == "true";
     if (node.meta.contains(agent::kSyncLockMeta)) ++followed_[MetaOf(node, agent::kSyncLockMeta)];
     return true;
   }));

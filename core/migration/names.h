@@ -15,6 +15,9 @@ inline constexpr char kMirrorMeta[] = "konsul-mirror";  // of mirrored nodes and
 // A request with this header reads or writes Konsul's own copy, and is never sent to Consul.
 inline constexpr char kLocalHeader[] = "Konsul-Local";
 
+// In an agent's data directory: "konsul" or "consul", whichever has the current registrations.
+inline constexpr char kMachineMarker[] = "migrated-to";
+
 // The names of marks: the path of a mirrored object, or one of the others and a key's hash.
 inline constexpr char kObjectMarks[] = "/v1/", kWrittenMarks[] = "written/";
 inline constexpr char kKeyMarks[] = "written/key/", kTreeMarks[] = "written/tree/",

@@ -110,6 +110,8 @@ absl::Status Relay::Probe(const Upstream& consul) const {
     one.servers = {server};
     const Answer leader = links_.make(one, node_.replies)
                               ->Send({.path = "/v1/status/leader"}, Link::Repeat::kUnlessSent);
+    if (leader.ok() && leader->headers.Has("Konsul-Version"))
+      return absl::FailedPreconditionError(absl::StrCat(server, " is Konsul, and not Consul"));
     if (leader.ok() && leader->status == 200) continue;
     return absl::FailedPreconditionError(
         absl::StrCat("Server ", node_.options.name, " cannot use Consul's API: ",

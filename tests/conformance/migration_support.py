@@ -9,7 +9,7 @@ import unittest
 
 from acl_support import ROOT, AclTest, Client
 from harness import BIN, Server, fresh_subnet, wait_until
-from observe import SECURED, Subject
+from observe import GOSSIP_KEY, SECURED, Subject
 
 KONSUL_ROOT = "00000004-aaaa-4bbb-8ccc-000000000004"
 MIGRATION = "/v1/operator/migration"
@@ -24,11 +24,11 @@ class MigrationTest(AclTest):
     def setUp(self):
         super().setUp()
         subject = Subject(self, shutil.which("consul"))
-        mesh = {"connect": {"enabled": self.has_mesh}}
-        subject.start({**SECURED, "node_name": "old", "primary_datacenter": "dc1", **mesh})
+        shared = {"connect": {"enabled": self.has_mesh}, "encrypt": GOSSIP_KEY}
+        subject.start({**SECURED, "node_name": "old", "primary_datacenter": "dc1", **shared})
         self.consul = Client(subject.server, ROOT)
         tokens = {"initial_management": KONSUL_ROOT, "agent": KONSUL_ROOT, "dns": KONSUL_ROOT}
-        self.konsul = Client(self.secured({"tokens": tokens}, secret=KONSUL_ROOT, **mesh), KONSUL_ROOT)
+        self.konsul = Client(self.secured({"tokens": tokens}, secret=KONSUL_ROOT, **shared), KONSUL_ROOT)
         wait_until("the feature level", lambda: self.konsul.status("DELETE", MIGRATION) == 200)
         self.subnet = fresh_subnet()
         self.log = pathlib.Path(self.directory, "bridge.log")
@@ -78,11 +78,7 @@ class MigrationTest(AclTest):
             self.fail(f"{self.status()}\n{self.log.read_text()}")
         wait_until("its first report", lambda: self.konsul.get(MIGRATION)["Report"]["NextStep"])
 
-    @staticmethod
-    def gossip_settings(cluster):
-        return {"encrypt": SECURED["encrypt"]} if cluster.secret == ROOT else {}
-
-    def machine(self, number, cluster):
+    def machine(self, number, cluster, folder=None):
         """Starts the agent of a machine, with a passing instance of `web`."""
         name, host, is_consul = f"m{number}", f"{self.subnet}.{number}", cluster is self.consul
         check = {"ttl": "1h", "status": "passing"}
@@ -95,9 +91,9 @@ class MigrationTest(AclTest):
             "disable_update_check": True,
             "acl": {"enabled": True, "default_policy": "deny", "tokens": {"agent": cluster.secret}},
             "service": {"name": "web", "port": 80, "token": cluster.secret, "check": check},
-            **self.gossip_settings(cluster),
+            "encrypt": GOSSIP_KEY,
         }
-        folder = f"{self.directory}/{name}-{is_consul}"
+        folder = folder or f"{self.directory}/{name}-{is_consul}"
         file = self.file(f"{name}-{is_consul}.json", json.dumps(config))
         agent = self.adopt(Server(name, host, folder, [f"-config-file={file}", f"-data-dir={folder}/data"]))
         if is_consul:

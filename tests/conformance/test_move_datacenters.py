@@ -6,6 +6,7 @@ import unittest
 from acl_support import ROOT, Client, rules
 from harness import Server, fresh_subnet, wait_until
 from migration_support import MIGRATION, MigrationTest
+from observe import GOSSIP_KEY
 
 
 class MoveDatacenters(MigrationTest):
@@ -30,7 +31,7 @@ class MoveDatacenters(MigrationTest):
                 "enable_token_replication": True,
                 "tokens": tokens,
             },
-            **self.gossip_settings(primary),
+            "encrypt": GOSSIP_KEY,
         }
         file = self.file(f"{name}.json", json.dumps(config))
         server = self.adopt(Server(name, host, folder, [f"-config-file={file}", f"-data-dir={folder}/data"]))

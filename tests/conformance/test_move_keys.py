@@ -164,9 +164,14 @@ class MoveKeys(MigrationTest):
         )
 
     def test_the_cut_over_names_who_still_uses_consul(self):
-        self.migrate("start")
+        for key in "long/" + "x" * 600, "raw/%FF":
+            self.consul.put(f"/v1/kv/{key}")
+        self.assertRegex(self.konsul.ctl(*self.words("start")).stderr, "Warning: .* long/x+..., raw/...")
         self.assertIn("No bridge", self.refusal("cutover"))
         self.bridge()
+        self.settle()
+        self.assertIn("cannot copy keys", self.refusal("cutover"))
+        self.consul.call("DELETE", "/v1/kv/?recurse")
         app, old = self.moved(), self.machine(2, self.consul)
         self.expect("m1", "m2")
         self.assertIn("Consul agent: m2", self.refusal("cutover"))

@@ -3,11 +3,12 @@
 import contextlib
 import json
 import signal
+import subprocess
 import time
 import unittest
 
 from acl_support import ROOT, Client, resolve, rules
-from harness import HTTP_PORT, Api, Server, wait_until
+from harness import BIN, HTTP_PORT, Api, Server, wait_until
 from migration_support import KONSUL_ROOT, LOCAL, MIGRATION, WEB, MigrationTest
 
 
@@ -22,6 +23,7 @@ class MoveMachines(MigrationTest):
         self.assertEqual(list(self.instances(self.konsul, "consul")), [self.konsul.node.name])
 
         first.stop()  # It leaves.
+        wait_until("the missing machine", lambda: "not joined Konsul: m1" in self.status()["NextStep"])
         first = self.machine(1, self.konsul)
         self.expect_agent(first, self.konsul)
         self.assertNotIn("m1", [each["Name"] for each in self.consul.get("/v1/agent/members")])
@@ -42,8 +44,8 @@ class MoveMachines(MigrationTest):
             stop(first)
             first = self.machine(1, self.consul)
             self.expect_agent(first, self.consul)
-            self.settle()
-            Client(first, ROOT).put("/v1/session/create")
+            # Without the bridge, it can take Consul's leader a minute.
+            wait_until("a session", lambda one=first: Client(one, ROOT).put("/v1/session/create"), 30)
             stop(first)
             first = self.machine(1, self.konsul)
             self.expect_agent(first, self.konsul)
@@ -53,6 +55,10 @@ class MoveMachines(MigrationTest):
         self.assertNotIn("[ERROR]", first.log())
         second.kill()
         self.expect("m1")
+        wait_until(
+            "the service check to fail too",
+            lambda: {each["Status"] for each in self.consul.get("/v1/health/node/m2")} == {"critical"},
+        )
 
         self.assertIn("no cut-over", self.refusal("finish"))
         self.settle()
@@ -105,6 +111,71 @@ class MoveMachines(MigrationTest):
             self.assertEqual(self.konsul.request("GET", MIGRATION).headers["X-Consul-Index"], written[1])
             cluster.put("/v1/catalog/deregister", {"Node": "Ext 1"})
             wait_until("its removal", lambda o=other: o.get("/v1/catalog/node/Ext%201") is None)
+
+    def test_registrations_maintenance_and_ttls_move_and_return(self):
+        self.bridge()
+        folder, token = f"{self.directory}/shared", self.consul.token(rules(service_prefix={"": "write"}))
+        agent = self.machine(1, self.consul, folder)
+        self.expect("m1")
+
+        def register(name):
+            checks = [
+                {"TTL": "1h"},
+                {"HTTP": f"http://{agent.http_address()}/", "Interval": "1s", "Header": {"A": ["b"]}},
+            ]
+            app = Client(agent, token["SecretID"])
+            app.put(
+                "/v1/agent/service/register", {"Name": name, "Meta": {"a": ""}, "Port": 1, "Checks": checks}
+            )
+            app.put(f"/v1/agent/check/pass/service:{name}:1?note=fine")
+
+        def convert(to):
+            return subprocess.run(
+                [f"{BIN}/konsulctl", "migrate", "machine", f"-to={to}", agent.data],
+                capture_output=True,
+                text=True,
+            )
+
+        def state():
+            app = Client(agent, ROOT)
+            checks = app.get("/v1/agent/checks")
+            kept = {
+                key: (one["Status"], one["Notes"]) for key, one in checks.items() if one["Type"] != "http"
+            }
+            services = app.get("/v1/agent/services")
+            return (
+                kept,
+                sorted(checks),
+                {key: (one["Port"], one["Meta"] or {}) for key, one in services.items()},
+            )
+
+        def move(cluster, to):
+            before = state()
+            agent.stop()
+            self.assertEqual((done := convert(to)).returncode, 0, done.stderr)
+            self.assertIn("nothing was changed", convert(to).stderr)
+            moved = self.machine(1, cluster, folder)
+            wait_until("its token", lambda: Client(moved, ROOT).get("/v1/agent/services"))
+            self.assertEqual(state(), before)
+            return moved
+
+        register("old")
+        Client(agent, ROOT).put("/v1/agent/check/warn/service:web")
+        Client(agent, ROOT).put("/v1/agent/service/maintenance/web?enable=true&reason=disk")
+        agent = move(self.konsul, "konsul")
+        self.expect("m1", service="old")
+        self.expect()
+        self.assertIn("in use", convert("consul").stderr)
+        register("new")
+        Client(agent, ROOT).put("/v1/agent/service/deregister/old")
+        Client(agent, ROOT).put("/v1/agent/service/maintenance/web?enable=false")
+        Client(agent, ROOT).put("/v1/agent/check/pass/service:web")
+        agent = move(self.consul, "consul")
+        self.expect("m1", service="new")
+        Client(agent, ROOT).put("/v1/agent/service/deregister/new")
+        Client(agent, ROOT).put("/v1/agent/maintenance?enable=true&reason=kernel")
+        agent = move(self.konsul, "konsul")
+        self.assertEqual(list(state()[2]), ["web"])
 
     def test_a_watch_misses_no_change_when_its_machine_moves_or_returns(self):
         self.bridge()
@@ -179,6 +250,9 @@ class MoveMachines(MigrationTest):
         itself = self.konsul.ctl(*self.words("start", f"-from={self.konsul.node.http_address()}"))
         self.assertIn("in the same cluster", itself.stderr)
         self.assertIn("migrate start", self.refusal("bridge"))
+        self.assertIn("No migration", self.refusal("abort"))
+        self.assertIn("is Konsul", self.refusal("start", f"-servers={self.konsul.node.http_address()}"))
+        self.assertIn("does not know the -from-token", self.refusal("start", "-from-token=nope"))
         self.assertEqual(self.phase(), "none")
 
         management = {"Policies": [{"Name": "global-management"}]}

@@ -47,6 +47,7 @@ class MoveObjects(MigrationTest):
         for path in f"/v1/query/{query}", ENTRY:
             wait_until(path, lambda each=path: app.status("GET", each) == 404)
         self.assertTrue(self.sees(own))
+        self.assertLessEqual(self.consul.node.log().count("invalid config entry kind: mesh"), 2)
         self.konsul.revoke(own)
         self.assertFalse(self.sees(own))
 
@@ -122,12 +123,21 @@ class MoveObjects(MigrationTest):
         app = self.begin()
         revoked = app.token(READS)
         app.put("/v1/kv/old", "1")
+        for name in "changed", "deleted":
+            app.call(
+                "POST",
+                "/v1/connect/intentions",
+                {"SourceName": name, "DestinationName": "db", "Action": "allow"},
+            )
         self.migrate("cutover", "-observe=1s")
         self.finish(self.process)
         role = app.put("/v1/acl/role", {"Name": "r", "Policies": [{"ID": app.policy(READS)["ID"]}]})
         token = app.put("/v1/acl/token", {"Roles": [{"ID": role["ID"]}]})
         app.revoke(revoked)
         app.call("DELETE", "/v1/kv/old")
+        app.call("POST", "/v1/query", {"Name": "later", "Service": {"Service": "web", "OnlyPassing": True}})
+        sources = [{"Name": name, "Action": "deny"} for name in ("changed", "new")]
+        app.put("/v1/config", {"Kind": "service-intentions", "Name": "db", "Sources": sources})
         app.put("/v1/kv/new?flags=3", "2")
         app.put("/v1/config", DEFAULTS)
 
@@ -136,6 +146,10 @@ class MoveObjects(MigrationTest):
         self.succeeds(self.consul, *self.copy_back())
         self.assertEqual(self.consul.get("/v1/kv/?keys"), ["new"])
         self.assertEqual(self.consul.get(ENTRY)["Protocol"], "http")
+        intentions = {
+            each["SourceName"]: each["Action"] for each in self.consul.get("/v1/connect/intentions")
+        }
+        self.assertEqual(intentions, {"changed": "deny", "new": "deny"})
         self.assertEqual(len(self.instances(Client(self.consul.node, token["SecretID"]))), 1)
         self.bridge()
         self.settle()

@@ -270,11 +270,11 @@ class Migration(HolderTest):
         with self.period([machine], [machine]):
             former = machine.side
             machine.stop()
+            command = f"{BIN}/konsulctl", "migrate", "machine", f"-to={side.name}", machine.data
+            done = subprocess.run(command, capture_output=True, text=True)
+            self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
             machine.join(side)
             wait_until(f"{machine.name} to join", lambda: machine.api.call("GET", "/v1/acl/token/self"))
-            if side is self.konsul:  # Consul still has its own files.
-                done = machine.ctl("migrate", "services", f"-token={TOKEN}", machine.data)
-                self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
             self.wait_for_instance(machine, former)
         self.say(f"{machine.name} has moved")
         self.settle()

@@ -22,10 +22,11 @@ bool AffectsOneNode(const absl::Status& status) {
   return absl::IsFailedPrecondition(status) || absl::IsAborted(status);
 }
 
-// Only for a machine that may be moving, because the list of members is long. Agents set an ID.
+// Only for a machine that may be moving, because the list of members is long.
 absl::Status AddMembership(Side& side, NodeState& node, const NodeState& in_other_cluster) {
-  const bool may_be_moving = in_other_cluster.HasAgent() || !JsonView(node.node)["ID"].IsEmpty();
+  const bool may_be_moving = in_other_cluster.HasAgent() || node.IsFromAgent();
   if (node.HasAgent() || !node.IsOwn() || !may_be_moving) return absl::OkStatus();
+  if (node.IsFromAgent()) side.ExpireMembers();
   KONSUL_ASSIGN_OR_RETURN(node.membership, side.MembershipOf(node.name()));
   return absl::OkStatus();
 }
@@ -151,6 +152,10 @@ absl::Status Bridge::Mirror(const std::string& name) {
   const std::string node = (both.in_konsul.exists() ? both.in_konsul : both.in_consul).name();
   absl::Status status = Apply(konsul_, node, both.for_konsul);
   if (status.ok() || AffectsOneNode(status)) status.Update(Apply(consul_, node, both.for_consul));
+  // No watch shows when the gossip about an agent that has returned arrives.
+  const bool is_joining = both.in_consul.IsFromAgent() && !both.in_consul.HasAgent();
+  if (is_joining && retries_[name].attempts < kQuietAttempts)
+    status.Update(absl::AbortedError("its agent is not a member yet"));
   return status;
 }
 

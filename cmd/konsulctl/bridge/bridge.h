@@ -48,6 +48,7 @@ class Bridge {
   // Removes what was mirrored of this node from both clusters.
   absl::Status Purge(const std::string& name);
 
+  Side& consul() { return consul_; }
   Side& konsul() { return konsul_; }
   const Progress& progress() const { return progress_; }  // as Follow has found it
 

@@ -28,6 +28,11 @@ constexpr int kHoldsMax = 4;
 
 absl::Status Refuse(const auto&... text) { return absl::AbortedError(absl::StrCat(text...)); }
 
+std::string TitleOf(JsonView session) {
+  return absl::StrCat(session["ID"].Text(), " (\"", session["Name"].Text(), "\" on ",
+                      session["Node"].Text(), ")");
+}
+
 absl::StatusOr<uint64_t> IndexOfConsul(Side& consul) {
   KONSUL_ASSIGN_OR_RETURN(const http::Response nodes,
                           consul.api().Call("GET", "/v1/catalog/nodes"));
@@ -81,9 +86,11 @@ absl::Status CheckNothingIsHidden(Side& consul, Side& konsul) {
     return Refuse("Konsul is in a DR pair, whose standby would not know Consul's keys. Remove it");
   KONSUL_ASSIGN_OR_RETURN(const json::array sessions, ReadSessions(konsul));
   std::set<std::string> lost;
-  for (const json::value& session : sessions) lost.insert(JsonView(session)["ID"].Text());
+  for (const json::value& session : sessions) lost.insert(TitleOf(JsonView(session)));
   if (!lost.empty())
-    return Refuse("Konsul has sessions, whose locks Consul would grant again: ", Some(lost));
+    return Refuse(
+        "Konsul has sessions that Consul would not know. Stop their applications, and end ",
+        "them with `konsulctl session delete ID`: ", Some(lost));
   KONSUL_ASSIGN_OR_RETURN(const std::vector<KvPair> here, ReadKeys(konsul));
   if (here.empty()) return absl::OkStatus();
   KONSUL_ASSIGN_OR_RETURN(const std::vector<KvPair> there, ReadKeys(consul));
@@ -134,9 +141,10 @@ absl::Status CutOver::CheckReadiness() {
     if (membership != Membership::kAlive) continue;
     if (member["Tags"]["role"].TextView() == "consul") {
       KONSUL_ASSIGN_OR_RETURN(const NodeState server, consul_.ReadNode(name));
-      if (!server.HasOwnServices()) continue;
+      if (server.HasOwnServices()) machines.insert(name + " (a server: deregister its services)");
+    } else {
+      machines.insert(name);
     }
-    machines.insert(name);
   }
   if (machines.empty()) return absl::OkStatus();
   return Refuse("These machines still use a Consul agent: ", Some(machines));
@@ -150,8 +158,7 @@ absl::Status CutOver::CheckSessions() {
     const JsonView session(each);
     KONSUL_ASSIGN_OR_RETURN(const Membership agent, consul_.MembershipOf(session["Node"].Text()));
     if (agent != Membership::kAlive) continue;
-    direct.insert(absl::StrCat(session["ID"].Text(), " (\"", session["Name"].Text(), "\" on ",
-                               session["Node"].Text(), ")"));
+    direct.insert(TitleOf(session));
   }
   if (direct.empty()) return absl::OkStatus();
   return Refuse("These sessions were created in Consul directly. Move their applications to a ",

@@ -6,11 +6,12 @@
 #include <utility>
 
 #include "absl/strings/escaping.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "cmd/konsulctl/bridge/progress.h"
 #include "cmd/konsulctl/json.h"
 #include "cmd/konsulctl/migrate_keys.h"
 #include "core/base/status.h"
+#include "core/kv/reader.h"
 #include "core/migration/names.h"
 
 namespace konsul::ctl::bridge {
@@ -43,15 +44,6 @@ json::object ImportOf(JsonView session) {
   return import;
 }
 
-// JSON replaces the bytes of a key that are not UTF-8, so its copy would have another name.
-absl::Status CheckName(Side& consul, const std::string& key) {
-  if (!absl::StrContains(key, "\uFFFD")) return absl::OkStatus();
-  KONSUL_ASSIGN_OR_RETURN(const http::Response entry, consul.api().Call("GET", "/v1/kv/" + key));
-  if (entry.status == 200) return absl::OkStatus();
-  return absl::OutOfRangeError(absl::StrCat(
-      "The key ", key, " is not UTF-8, so Consul cannot list it. Rename or delete it"));
-}
-
 }  // namespace
 
 absl::StatusOr<std::vector<KvPair>> ReadKeys(Side& side) {
@@ -65,6 +57,26 @@ absl::StatusOr<std::vector<KvPair>> ReadKeys(Side& side) {
   });
   if (!std::ranges::is_sorted(keys, {}, &KvPair::key)) std::ranges::sort(keys, {}, &KvPair::key);
   return keys;
+}
+
+// JSON replaces the bytes of a key that are not UTF-8, so its copy would have another name.
+absl::Status CheckKeyNames(Side& consul, const std::vector<KvPair>& keys) {
+  constexpr size_t kShownBytes = 60;
+  std::set<std::string> names;
+  for (const KvPair& entry : keys) {
+    bool is_valid = kv::ValidateKey(entry.key).ok();
+    if (is_valid && entry.key.contains("\uFFFD")) {
+      KONSUL_ASSIGN_OR_RETURN(const http::Response same,
+                              consul.api().Call("GET", "/v1/kv/" + entry.key));
+      is_valid = same.status == 200;
+    }
+    const size_t shown = std::min(kShownBytes, entry.key.find("\uFFFD"));
+    if (!is_valid) names.insert(absl::Utf8SafeCEscape(entry.key.substr(0, shown)) + "...");
+  }
+  if (names.empty()) return absl::OkStatus();
+  return absl::OutOfRangeError(absl::StrCat(
+      "The cut-over cannot copy keys that are longer than ", state::TableStore::kMaxKeySize,
+      " bytes or not UTF-8. Rename them, or delete them by a prefix: ", Some(names)));
 }
 
 absl::StatusOr<json::array> ReadSessions(Side& side) {
@@ -113,6 +125,7 @@ absl::StatusOr<std::vector<std::string>> KeyCopy::Copy(bool with_locks) {
   KONSUL_ASSIGN_OR_RETURN(std::vector<KvPair> keys, ReadKeys(consul_));
   // Consul hides the keys from a token that has lost its rights.
   KONSUL_RETURN_IF_ERROR(VerifySides(consul_, konsul_));
+  KONSUL_RETURN_IF_ERROR(CheckKeyNames(consul_, keys));
   read_time_ = clock.Now() - began;
   const std::map<std::string, std::string> earlier_holders = std::exchange(holders_, {});
   std::vector<std::string> changed;
@@ -138,7 +151,6 @@ absl::StatusOr<std::vector<std::string>> KeyCopy::Copy(bool with_locks) {
     if (is_copied) ++copy;
     if (!holder.empty() || (entry.lock_index > 0 && !is_same)) may_be_delayed_.insert(entry.key);
     if (is_same) continue;
-    KONSUL_RETURN_IF_ERROR(CheckName(consul_, entry.key));
     stored.push_back(JsonOf(entry));
     note(entry.key, holder);
   }

@@ -19,6 +19,8 @@ namespace konsul::ctl::bridge {
 // Without the keys and sessions that always stay in their cluster. The keys are sorted.
 absl::StatusOr<std::vector<KvPair>> ReadKeys(Side& side);
 absl::StatusOr<boost::json::array> ReadSessions(Side& side);
+// Names the keys that Konsul cannot store.
+absl::Status CheckKeyNames(Side& consul, const std::vector<KvPair>& keys);
 
 class KeyCopy {
  public:

@@ -63,10 +63,9 @@ json::object MirrorOfNode(Origin origin, JsonView node) {
     meta.erase(key);
   }
   meta[kMirrorMeta] = absl::AsciiStrToLower(NameOf(origin));
-  if (origin == Origin::kConsul) {  // Konsul marks the node as stale while no bridge is active
-    meta[agent::kExternalNodeMeta] = "true";
+  // Konsul marks the node as stale while no bridge is active.
+  if (origin == Origin::kConsul)
     meta[agent::kSyncLockMeta] = absl::StrCat("default/", migration::kBridgeLock);
-  }
   return mirror;
 }
 
@@ -165,7 +164,13 @@ class Planner {
         continue;
       const std::string service = check["ServiceID"].Text();
       if (!service.empty() && !services_.contains(service)) continue;
-      const json::object mirror = MirrorOfCheck(origin_, check);
+      json::object mirror = MirrorOfCheck(origin_, check);
+      // Load balancers such as Fabio look for a failed agent only under its usual check ID.
+      if (!service.empty() &&
+          Find(original_.checks, kAgentCheck)["Status"].TextView() == "critical") {
+        mirror["Status"] = "critical";
+        mirror["Output"] = "The agent of this node has failed";
+      }
       checks_[JsonView(mirror, "CheckID").Text()] = mirror;
     }
   }
@@ -258,6 +263,10 @@ bool NodeState::HasOwnServices() const {
                              [](const auto& each) { return IsShared(JsonView(each.second)); });
 }
 
+bool NodeState::IsFromAgent() const {
+  return !IsMirrored(JsonView(node)) && JsonView(node)["Meta"]["consul-network-segment"];
+}
+
 bool NodeState::IsServer() const { return services.contains(kServerService); }
 
 bool IsMirrored(JsonView item) {
@@ -269,7 +278,10 @@ bool IsMirrored(JsonView item) {
 absl::string_view NameOf(Origin origin) { return origin == Origin::kConsul ? "Consul" : "Konsul"; }
 
 void PlanAgentCheck(const NodeState& in_consul, Plan& plan) {
-  if (in_consul.membership != Membership::kAlive || in_consul.checks.contains(kAgentCheck)) return;
+  // The eviction also makes it count as leaving for a while.
+  const bool has_returned =
+      in_consul.membership == Membership::kAlive || in_consul.membership == Membership::kLeaving;
+  if (!has_returned || in_consul.checks.contains(kAgentCheck)) return;
   const json::object check = {{"Node", in_consul.name()},
                               {"CheckID", kAgentCheck},
                               {"Name", "Serf Health Status"},

@@ -19,7 +19,7 @@ namespace konsul::ctl::bridge {
 
 inline constexpr char kOwner[] = "bridge";  // as a sync (sync/loop.h)
 
-enum class Membership : uint8_t { kNone, kAlive, kLeft, kOther };  // of a gossip pool
+enum class Membership : uint8_t { kNone, kAlive, kLeaving, kLeft, kOther };  // of a gossip pool
 
 // A node as one cluster has it, with the members of the API's responses.
 struct NodeState {
@@ -28,6 +28,7 @@ struct NodeState {
   bool exists() const { return node.is_object(); }
   bool HasAgent() const;
   bool HasLiveAgent() const;
+  bool IsFromAgent() const;  // an agent has written its metadata
   bool IsServer() const;
   bool IsOwn() const;           // it is more than a mirror
   bool HasOwnServices() const;  // that can be mirrored

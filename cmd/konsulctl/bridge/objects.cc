@@ -63,6 +63,23 @@ absl::Status DeleteUnusedTwin(Side& consul, Side& konsul, const AclKind& kind,
   return konsul.Send("DELETE", kind.Path(id), {}).status();
 }
 
+// Likewise for a prepared query.
+absl::Status DeleteTwinQuery(Side& konsul, const json::object& listed) {
+  const auto content = [](const json::object& query) {
+    json::value all = {{"Name", Text(query, "Name")},
+                       {"Service", JsonView(query, "Service").Value()}};
+    DropEmptyMembers(all);
+    return all;
+  };
+  KONSUL_ASSIGN_OR_RETURN(const json::value queries, konsul.Get("/v1/query"));
+  for (const JsonView query : JsonView(queries).List()) {
+    const std::string id = query["ID"].Text();
+    if (id != Text(listed, "ID") && content(query.Object()) == content(listed))
+      return konsul.api().Call("DELETE", kQueryPath + id).status();
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 Objects::Objects(const Api& consul, const Api& konsul, Wrote wrote)
@@ -152,8 +169,13 @@ absl::StatusOr<std::vector<Objects::Object>> Objects::List(bool owns_global, Ref
   for (const JsonView each : JsonView(queries).List())
     add(kQueryPath + each["ID"].Text(), each.Object(), nullptr);
   if (!owns_global) return objects;
+  if (const env::Env& env = consul_.api().env(); env.clock.Now() >= absent_expire_) {
+    absent_.clear();
+    absent_expire_ = env.After(10min);
+  }
   std::string notes;
-  KONSUL_ASSIGN_OR_RETURN(const auto entries, ReadConfigEntries(consul_.api(), refused, notes));
+  KONSUL_ASSIGN_OR_RETURN(const auto entries,
+                          ReadConfigEntries(consul_.api(), refused, notes, &absent_));
   for (const auto& [subject, why] : refused) {
     const bool is_list = subject.starts_with('/');
     if (is_list) return consul_.Named(absl::UnavailableError(absl::StrCat(subject, ": ", why)));
@@ -233,6 +255,8 @@ absl::Status Objects::Store(const Object& object, bool is_new, Refused& refused)
     if (!reasons.empty()) status = absl::FailedPreconditionError(reasons.begin()->second);
   } else if (status.ok() && object.path.starts_with(kQueryPath)) {
     status = konsul_.Put(kMirrorPath, {{"Queries", json::array(1, MirrorOfQuery(object.listed))}});
+    if (absl::IsFailedPrecondition(status))
+      KONSUL_RETURN_IF_ERROR(DeleteTwinQuery(konsul_, object.listed));
   } else if (status.ok()) {
     status = konsul_.Put("/v1/config", object.listed);
   }

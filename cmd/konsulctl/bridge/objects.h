@@ -9,6 +9,7 @@
 #include <boost/json/object.hpp>
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -55,6 +56,8 @@ class Objects {
   // What differed in the last round, and is tried again only when that changes, or at `retry_`.
   std::string differences_;
   Instant retry_ = Instant::Past(), due_ = Instant::Past();
+  std::set<std::string> absent_;  // lists that this version of Consul lacks
+  Instant absent_expire_ = Instant::Past();
   fiber::WaitList changed_;
   fiber::Group watches_;
 };

@@ -46,14 +46,19 @@ void Progress::Take(const std::string& name, const Comparison& both) {
 }
 
 std::string Progress::NextStep(absl::string_view phase) const {
-  if (phase == "none") return "Run `konsulctl migrate start`.";
+  if (phase == "none")
+    return "None, if the migration is over. To begin one, run `konsulctl migrate start`.";
   if (phase == "cut-over") return "Stop the bridges, and run `konsulctl migrate finish`.";
-  if (!has_bridge) return "Start `konsulctl migrate bridge`.";
+  if (!has_bridge) return "Start `konsulctl migrate bridge`, or see the log of one that runs.";
   if (!conflicts.empty() || !problems.empty()) return "Resolve the problems.";
   if (!behind.empty() || lag > Duration::zero())
     return "Wait for the bridge; if that does not help, see its log.";
-  if (!on_consul.empty() || !on_both.empty()) return "Move the next machine.";
-  return phase == "forwarding" ? "Run `konsulctl migrate cutover`." : "Wait for the cut-over.";
+  std::string step =
+      phase == "forwarding" ? "Run `konsulctl migrate cutover`." : "Wait for the cut-over.";
+  if (!on_consul.empty() || !on_both.empty()) step = "Move the next machine.";
+  if (failed.empty()) return step;
+  return absl::StrCat("These machines are gone from Consul, and have not joined Konsul: ",
+                      Some(failed), ". Check their retry_join. If they were retired: ", step);
 }
 
 boost::json::object Progress::Report(absl::string_view phase) const {

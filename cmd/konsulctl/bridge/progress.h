@@ -33,7 +33,7 @@ struct Progress {
 
   bool has_bridge = false;
   std::set<std::string> on_consul, on_konsul, on_both;  // machines, by their live agents
-  std::set<std::string> failed;                         // in Consul, and not moved
+  std::set<std::string> failed;                         // or left, in Consul, and not in Konsul
   std::set<std::string> behind;                         // nodes whose mirror is not current
   std::map<std::string, std::string> conflicts;         // by node
   std::vector<std::string> problems;                    // all that the bridge cannot mirror

@@ -28,10 +28,12 @@ absl::StatusOr<bool> VerifyToken(Side& side) {
   if (!response.ok()) return side.Named(response.status());
   if (response->status == 401) return false;
   if (response->status >= 500) return side.Named(UnexpectedReply(*response));
+  const char* const flag = side.origin() == Origin::kConsul ? "-from-token" : "-token";
+  if (response->status == 403 && !side.api().options().token.empty())
+    return side.Named(absl::PermissionDeniedError(absl::StrCat("it does not know the ", flag)));
   if (IsManagement(ParseObject(response->body).value_or(json::object()))) return true;
   return side.Named(absl::PermissionDeniedError(
-      absl::StrCat(side.origin() == Origin::kConsul ? "-from-token" : "-token",
-                   " must have the policy global-management, and no other policy or role")));
+      absl::StrCat(flag, " must have the policy global-management, and no other policy or role")));
 }
 
 absl::StatusOr<json::value> PeersOf(Side& side) {
@@ -151,7 +153,7 @@ absl::StatusOr<bool> Side::HasServicesInOtherNamespaces(const std::string& node)
 }
 
 absl::StatusOr<Membership> Side::MembershipOf(const std::string& node) {
-  constexpr uint64_t kStatusAlive = 1, kStatusLeft = 3;
+  constexpr uint64_t kStatusAlive = 1, kStatusLeaving = 2, kStatusLeft = 3;
   if (api_.env().clock.Now() >= members_expire_) {
     KONSUL_ASSIGN_OR_RETURN(const json::value members, Get("/v1/agent/members"));
     members_.clear();
@@ -159,6 +161,7 @@ absl::StatusOr<Membership> Side::MembershipOf(const std::string& node) {
       Membership& membership = members_[absl::AsciiStrToLower(member["Name"].TextView())];
       membership = Membership::kOther;
       if (member["Status"].Unsigned() == kStatusAlive) membership = Membership::kAlive;
+      if (member["Status"].Unsigned() == kStatusLeaving) membership = Membership::kLeaving;
       if (member["Status"].Unsigned() == kStatusLeft) membership = Membership::kLeft;
     }
     members_expire_ = api_.env().After(1s);
@@ -167,8 +170,17 @@ absl::StatusOr<Membership> Side::MembershipOf(const std::string& node) {
   return found == members_.end() ? Membership::kNone : found->second;
 }
 
+absl::StatusOr<std::vector<std::string>> Side::LeftMembers() {
+  KONSUL_RETURN_IF_ERROR(MembershipOf("").status());
+  std::vector<std::string> names;
+  for (const auto& [name, membership] : members_) {
+    if (membership == Membership::kLeft) names.push_back(name);
+  }
+  return names;
+}
+
 absl::Status Side::Evict(const std::string& node) {
-  members_expire_ = Instant::Past();
+  ExpireMembers();
   return Put("/v1/agent/force-leave/" + node, nullptr, {{"prune", ""}});
 }
 
@@ -180,6 +192,11 @@ absl::Status VerifySides(Side& consul, Side& konsul) {
       return absl::FailedPreconditionError(
           "-from and -http-addr are in the same cluster. Name a server of each one");
     }
+  }
+  const auto state = konsul.api().Send({.path = kMigrationPath, .timeout = kRequestTimeout});
+  if (state.ok() && state->status == 404) {
+    return absl::FailedPreconditionError(
+        "-http-addr must name a Konsul server that is newer than 1.0, and -from a Consul server");
   }
   KONSUL_ASSIGN_OR_RETURN(const bool consul_has_acls, VerifyToken(consul));
   KONSUL_ASSIGN_OR_RETURN(const bool konsul_has_acls, VerifyToken(konsul));

@@ -54,6 +54,8 @@ class Side {
   absl::StatusOr<bool> HasServicesInOtherNamespaces(const std::string& node);
   // Of the gossip pool, as it was within the last second.
   absl::StatusOr<Membership> MembershipOf(const std::string& node);
+  absl::StatusOr<std::vector<std::string>> LeftMembers();  // in lower case
+  void ExpireMembers() { members_expire_ = Instant::Past(); }
   // Removes an agent that has failed or left from the gossip pool, and so from the catalog.
   absl::Status Evict(const std::string& node);
 

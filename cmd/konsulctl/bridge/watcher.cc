@@ -94,6 +94,7 @@ void Watcher::Watch(Side& side, List list, absl::Status& latest) {
     latest = now.status();
     if (!now.ok()) {
       follower.Fail();
+      last = {};
       changed_.WakeAll();
       continue;
     }
