@@ -90,17 +90,7 @@ std::vector<Command> BasicCommands() {
           RaftRemovePeer(),
           AutopilotState(),
           AutopilotGetConfig(),
-          AutopilotSetConfig(),
-          MigrateCheck(),
-          MigrateCopy(),
-          MigrateStart(),
-          MigrateBridge(),
-          MigrateStatus(),
-          MigrateMachine(),
-          MigrateCutOver(),
-          MigrateFinish(),
-          MigrateAbort(),
-          MigrateServices()};
+          AutopilotSetConfig()};
 }
 
 }  // namespace
@@ -115,6 +105,8 @@ std::vector<Command> Commands() {
        {KvHistoryCommands(), KvSchemaCommands(), KvSecretCommands()}) {
     all.insert(std::find_if_not(all.begin(), all.end(), is_kv), more.begin(), more.end());
   }
+  add({MigrateCheck(), MigrateCopy(), MigrateStart(), MigrateBridge(), MigrateStatus(),
+       MigrateMachine(), MigrateCutOver(), MigrateFinish(), MigrateAbort(), MigrateServices()});
   add(WaitCommands());
   add(QueryCommands());
   add({ApplyCommand(), DiffCommand(), ExportCommand()});

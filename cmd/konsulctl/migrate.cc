@@ -173,11 +173,17 @@ absl::StatusOr<size_t> CopyNodes(Api& source, Api& destination, Mirrors mirrors,
   for (const record::JsonView node : record::JsonView(nodes).List()) {
     const std::string name = node["Node"].Text();
     KONSUL_ASSIGN_OR_RETURN(const bridge::NodeState original, there.ReadNode(name));
-    if (!original.exists() || original.HasAgent() || bridge::IsMirrored(node)) continue;
+    if (!original.exists() || original.HasAgent()) continue;
+    // An application may have registered a service on the mirror of a node.
+    const bool is_mirror = bridge::IsMirrored(node);
+    if (is_mirror && !original.HasOwnServices()) continue;
     KONSUL_ASSIGN_OR_RETURN(const bridge::NodeState copy, here.ReadNode(name));
-    if (mirrors == Mirrors::kKeep && bridge::IsMirrored(record::JsonView(copy.node))) continue;
+    const bool replaces_mirror = bridge::IsMirrored(record::JsonView(copy.node));
+    if (mirrors == Mirrors::kKeep && (is_mirror || replaces_mirror)) continue;
     bool all_taken = true;
-    for (const boost::json::object& registration : RegistrationsOf(original)) {
+    for (boost::json::object& registration : RegistrationsOf(original)) {
+      if (is_mirror) registration.erase("NodeMeta");
+      if (is_mirror && !replaces_mirror) registration["SkipNodeUpdate"] = true;
       Api::Question question = {"PUT", "/v1/catalog/register", {}, serialize(registration)};
       KONSUL_ASSIGN_OR_RETURN(const bool taken,
                               Put(destination, std::move(question), "node " + name, refused));

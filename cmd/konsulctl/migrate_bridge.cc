@@ -123,20 +123,19 @@ absl::StatusOr<Outcome> RunEnd(Api& api, const flags::Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const Survey survey, TakeSurvey(bridge));
   if (const std::string why = WhyNotEnd(survey, kWinner); !why.empty())
     return Outcome::Failed("Error! " + why);
-  std::string out;
-  if (kWinner == Winner::kKonsul) {
-    // Nodes without an agent become Konsul's own, which replaces their mirrors without a gap.
-    Refused refused;
-    KONSUL_ASSIGN_OR_RETURN(const size_t nodes, CopyNodes(*clusters.consul, *clusters.konsul,
-                                                          Mirrors::kReplace, refused));
-    if (!refused.empty()) return Outcome::Failed(DescribeRefused(refused));
-    out = absl::StrCat("Nodes without an agent: ", nodes, " taken over\n");
-  }
+  // The other cluster's nodes without an agent replace their mirrors, without a gap.
+  Api& winner = kWinner == Winner::kKonsul ? *clusters.konsul : *clusters.consul;
+  Api& other = kWinner == Winner::kKonsul ? *clusters.consul : *clusters.konsul;
+  Refused refused;
+  KONSUL_ASSIGN_OR_RETURN(const size_t nodes, CopyNodes(other, winner, Mirrors::kReplace, refused));
+  if (!refused.empty()) return Outcome::Failed(DescribeRefused(refused));
   KONSUL_ASSIGN_OR_RETURN(const auto names, bridge.ListNodes());
   for (const std::string& name : names) KONSUL_RETURN_IF_ERROR(bridge.Purge(name));
   KONSUL_RETURN_IF_ERROR(bridge.konsul().Send("DELETE", bridge::kMigrationPath, {}).status());
-  return Outcome::Ok(absl::StrCat(out, "The mirrored nodes were removed. You can stop ",
-                                  kWinner == Winner::kKonsul ? "Consul" : "Konsul", " now.\n"));
+  return Outcome::Ok(
+      absl::StrCat("Nodes without an agent: ", nodes,
+                   " taken over\nThe other mirrored nodes were removed. You can stop ",
+                   kWinner == Winner::kKonsul ? "Consul" : "Konsul", " now.\n"));
 }
 
 // The bridge's writes are not fenced, so they would not show that its lock was deleted.
@@ -224,8 +223,8 @@ Command MigrateAbort() {
   return {"migrate abort",
           "",
           "End a migration without a cut-over, and stay on Consul.\n\n"
-          "Removes the mirrored nodes from both clusters. Move all machines back and stop the\n"
-          "bridges first.",
+          "Copies Konsul's nodes without an agent to Consul, and removes the other mirrored nodes\n"
+          "from both clusters. Move all machines back and stop the bridges first.",
           WithFromFlags({}),
           0,
           0,

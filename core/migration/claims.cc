@@ -76,9 +76,16 @@ bool IsConsulsNode(const Call& call, absl::string_view name) {
          !tables->Get(state::Table::kChecks, state::CheckKey(name, kMirroredAgentCheck));
 }
 
-ClaimOr OfRegistration(const Call& call) {
+ClaimOr OfDeregistration(const Call& call) {
   const std::string node = record::ReadText(call.request.body, "Node").value_or("");
-  return IsConsulsNode(call, node) ? Forwarded(call, Kind::kWrite) : Claim();
+  return IsConsulsNode(call, node) ? Forwarded(call, Kind::kCatalogWrite) : Claim();
+}
+
+// A new node is Consul's too, so that applications on both sides can change it.
+ClaimOr OfRegistration(const Call& call) {
+  const std::string name = record::ReadText(call.request.body, "Node").value_or("");
+  KONSUL_ASSIGN_OR_RETURN(const auto node, catalog::FindNode(*call.node.store.Read(), name));
+  return node ? OfDeregistration(call) : Forwarded(call, Kind::kCatalogWrite);
 }
 
 // Empty for an operation outside the catalog.
@@ -93,9 +100,10 @@ ClaimOr OfTransaction(const Call& call) {
   const auto body = txn::ReadBody(call.request.body, call.node.options.datacenter);
   if (!body.ok() || !body->errors.empty()) return Claim();  // the handler reports that
   Claim claim = Forwarded(call, txn::IsReadOnly(body->txn) ? Kind::kRead : Kind::kWrite);
-  bool is_owned = false;
+  bool is_owned = false, has_consuls_node = false;
   for (const txn::Op& each : body->txn.ops) {
-    is_owned |= std::holds_alternative<session::Destroy>(each) || IsConsulsNode(call, NodeOf(each));
+    is_owned |= std::holds_alternative<session::Destroy>(each);
+    has_consuls_node |= IsConsulsNode(call, NodeOf(each));
     const auto* op = std::get_if<kv::Op>(&each);
     if (op == nullptr || op->key.starts_with(kSyncPrefix)) continue;
     is_owned = true;
@@ -103,7 +111,8 @@ ClaimOr OfTransaction(const Call& call) {
     if (op->verb == kv::Verb::kDeleteTree) kind = kTreeMarks;
     if (kv::Writes(op->verb)) claim.written.push_back(Written(kind, op->key));
   }
-  return is_owned ? std::move(claim) : Claim();
+  if (is_owned) return claim;
+  return has_consuls_node ? Forwarded(call, Kind::kCatalogWrite) : Claim();
 }
 
 ClaimOr OfSessions(const Call& call) {
@@ -233,7 +242,7 @@ const std::map<absl::string_view, Claimer>& Claimers() {
       {"kvDelete", &OfKey},
       {"txn", &OfTransaction},
       {"catalogRegister", &OfRegistration},
-      {"catalogDeregister", &OfRegistration},
+      {"catalogDeregister", &OfDeregistration},
       {"sessionCreate", &OfNewSession},
       {"sessionDestroy", &OfSession<Kind::kWrite>},
       {"sessionRenew", &OfSession<Kind::kRead>},

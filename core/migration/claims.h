@@ -23,7 +23,8 @@ struct Claim {
     kRefused,  // it needs the keys, and Consul has no such endpoint
     kRead,     // it changes nothing that a cut-over copies, so it can be repeated
     kWrite,
-    kObjectWrite,  // the bridge mirrors its result
+    kObjectWrite,   // the bridge mirrors its result
+    kCatalogWrite,  // Consul keeps its nodes beyond the cut-over, until the migration ends
   };
 
   Kind kind = Kind::kLocal;

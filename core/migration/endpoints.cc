@@ -10,6 +10,7 @@
 #include "core/api/list.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
+#include "core/catalog/kept.h"
 #include "core/kv/reader.h"
 #include "core/migration/feature.h"
 #include "core/migration/names.h"
@@ -49,7 +50,8 @@ Answer Show(Call& call) {
   boost::json::object body = boost::json::parse(stored.Take()).as_object();
   body["BridgeActive"] = has_bridge;
   body["OwnsACLs"] = call.node.replication == nullptr || call.node.replication->OwnsAcls();
-  return http::Response::Json(200, serialize(body));
+  return api::JsonReply(call.request,
+                        [&](record::JsonWriter& json) { catalog::CopyJson(body, json); });
 }
 
 template <typename Command>

@@ -92,9 +92,9 @@ void Relay::Load() {
   if (!now.ok()) return node_.env.logger.Error("migration", now.status().message());
   if (now->phase != migration_.phase)
     node_.env.logger.Info("migration", absl::StrCat("phase: ", NameOf(now->phase)));
-  if (!now->IsOwnedByConsul() || links_.make == nullptr) {
+  if (!now->IsOwnedByConsul()) ended_.WakeAll();
+  if (now->phase == Phase::kNone || links_.make == nullptr) {
     link_ = nullptr;
-    ended_.WakeAll();
   } else if (link_ == nullptr || now->consul != migration_.consul) {
     link_ = links_.make(now->consul, node_.replies);
   }
@@ -164,7 +164,7 @@ void Relay::Identify(Call& call) {
 
 // A token that was created in Consul a moment ago is valid before the bridge has mirrored it.
 void Relay::AwaitToken(const Call& call) {
-  if (link_ == nullptr) return;
+  if (!migration_.IsOwnedByConsul()) return;
   http::Request request = {.path = "/v1/acl/token/self"};
   Sign(request, call);
   const Answer token = Send(request, Link::Repeat::kUnlessSent);
@@ -189,6 +189,8 @@ Relay::Served Relay::Forward(const api::Endpoint& endpoint, Call& call) {
   }
   if (link_ == nullptr) return std::nullopt;
   absl::StatusOr<Claim> claim = ClaimOf(endpoint, call);
+  const bool is_for_catalog = claim.ok() && claim->kind == Kind::kCatalogWrite;
+  if (!is_for_catalog && !migration_.IsOwnedByConsul()) return std::nullopt;
   if (!claim.ok()) return claim.status();
   if (claim->kind == Kind::kLocal) return std::nullopt;
   if (claim->kind == Kind::kRefused) return http::Response::Text(409, kFenced);
@@ -197,14 +199,16 @@ Relay::Served Relay::Forward(const api::Endpoint& endpoint, Call& call) {
         "Consul owns the keys until the cut-over, and would ignore the Idempotency-Key");
   }
   Sign(claim->request, call);
-  Served served = claim->kind == Kind::kRead ? Read(call, *claim, read) : Write(*claim);
+  Served served = is_for_catalog               ? Send(claim->request, Link::Repeat::kUnlessSent)
+                  : claim->kind == Kind::kRead ? Read(call, *claim, read)
+                                               : Write(*claim);
   if (!served || !served->ok() || (*served)->parked != nullptr) return served;
   return Translate(*claim, **std::move(served));
 }
 
 Answer Relay::Send(const http::Request& request, Link::Repeat repeat) {
   const std::shared_ptr<Link> link = link_;
-  KONSUL_CHECK(link != nullptr, "Consul does not own the keys");
+  KONSUL_CHECK(link != nullptr, "no migration is in progress");
   Answer answer = link->Send(request, repeat);
   ++(answer.ok() ? responses_ : failures_);
   if (answer.ok() || absl::IsCancelled(answer.status())) return answer;
@@ -228,7 +232,7 @@ Relay::Served Relay::Read(const Call& call, const Claim& claim, const api::ReadP
     if (!point.ok()) return point.status();
     if (const absl::Status ended = AwaitEndOfHold(); !ended.ok()) return ended;
   }
-  return link_ == nullptr ? Served() : Served(std::move(answer));
+  return migration_.IsOwnedByConsul() ? Served(std::move(answer)) : Served();
 }
 
 Answer Relay::ReadOrWait(const Call& call, const Claim& claim, const api::ReadParameters& read) {
@@ -252,7 +256,7 @@ Answer Relay::ReadOrWait(const Call& call, const Claim& claim, const api::ReadPa
     Answer answer = absl::UnavailableError("no watch has ended");
     if (has_result) answer = *std::move(std::exchange(waiting->watch, nullptr)->result);
     if (HasFailed(answer)) answer = Send(claim.request, Link::Repeat::kAfterAnyFailure);
-    if (!HasIndex(answer, read.index) || is_due() || link_ == nullptr) return answer;
+    if (!HasIndex(answer, read.index) || is_due() || !migration_.IsOwnedByConsul()) return answer;
   }
   if (waiting->watch == nullptr && can_watch()) StartWatch(*waiting, claim.request, read.index);
   return Park(std::move(waiting), read);
@@ -292,7 +296,7 @@ Relay::Served Relay::Write(const Claim& claim) {
   const Instant last_attempt = node_.env.After(kMirrorWait);
   while (true) {
     if (const absl::Status ended = AwaitEndOfHold(); !ended.ok()) return ended;
-    if (link_ == nullptr) return std::nullopt;
+    if (!migration_.IsOwnedByConsul()) return std::nullopt;
     const uint64_t started = migration_.started;
     Answer answer = Send(claim.request, Link::Repeat::kUnlessSent);
     if (!answer.ok() && !absl::IsAborted(answer.status())) return answer;

@@ -57,7 +57,7 @@ class Relay final : public api::Relay {
   api::Node& node_;
   const LinkFactory links_;
   Migration migration_;         // as this server has applied it
-  std::shared_ptr<Link> link_;  // null unless Consul owns the keys
+  std::shared_ptr<Link> link_;  // null without a migration
   uint64_t responses_ = 0, failures_ = 0;
   size_t waiting_ = 0;               // blocking queries
   fiber::WaitList changed_, ended_;  // the latter, when Consul no longer owns the keys

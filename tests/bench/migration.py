@@ -112,7 +112,8 @@ def measure(options: argparse.Namespace) -> report.Outcome:
     lines = [
         f"{figure(options.instances)} instances, {figure(options.keys)} keys, {SESSIONS} locks",
         f"First mirroring: {first:.0f} s",
-        f"Idle bridge: {idle:.1f}% of a core; log entries in Consul and Konsul in {IDLE_SECONDS} s: {entries}",
+        f"Idle bridge: {idle:.1f}% of a core",
+        f"Log entries of Consul and Konsul in {IDLE_SECONDS} idle seconds: {entries}",
         f"Slowest of {CHANGES} health changes: {crossing:.2f} s: {verdicts[0]}",
         f"Slowest write during the cut-over: {held:.2f} s: {verdicts[1]}",
     ]

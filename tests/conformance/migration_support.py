@@ -139,4 +139,7 @@ class MigrationTest(AclTest):
             "Service": service,
             "Check": {**check, "Status": status},
         }
-        cluster.put("/v1/catalog/register", {**body, **more})
+        # With Konsul's own token, the node is to be Konsul's own.
+        headers = LOCAL if cluster.secret == KONSUL_ROOT else {}
+        reply = cluster.request("PUT", "/v1/catalog/register", {**body, **more}, **headers)
+        assert reply.status == 200, reply.body

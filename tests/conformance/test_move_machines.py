@@ -199,7 +199,7 @@ class MoveMachines(MigrationTest):
     def test_a_moved_application_changes_its_nodes_in_consul(self):
         for node in "a", "b":
             self.register(self.consul, node)
-        self.bridge(f"-metrics-addr={self.subnet}.9:{HTTP_PORT}")
+        bridge = self.bridge(f"-metrics-addr={self.subnet}.9:{HTTP_PORT}")
         self.expect("a", "b")
         metrics = Api(f"{self.subnet}.9")
         wait_until("the metric", lambda: b'instances{owner="bridge"} 3' in metrics.request("GET", "/").body)
@@ -210,6 +210,18 @@ class MoveMachines(MigrationTest):
         self.expect()
         app.put("/v1/catalog/deregister", {"Node": "a"})
         self.assertIsNone(self.consul.get("/v1/catalog/node/a"))
+
+        for node in "c", "d":
+            self.register(app, node)
+        self.expect("c", "d")
+        self.consul.put("/v1/catalog/deregister", {"Node": "c"})
+        self.expect("d")
+        self.settle()
+        self.migrate("cutover", "-observe=1s")
+        app.put("/v1/catalog/deregister", {"Node": "d"})
+        self.register(app, "e")
+        self.finish(bridge)
+        self.assertEqual(list(self.instances(app)), ["e"])
 
     def test_it_changes_only_what_it_owns(self):
         self.register(self.consul, "shared")
@@ -240,7 +252,10 @@ class MoveMachines(MigrationTest):
         bridge.terminate()
         bridge.wait()
         self.migrate("abort")
-        self.assertEqual([each["Node"] for each in self.consul.get("/v1/catalog/nodes")], ["old", "twice"])
+        self.assertEqual(
+            [each["Node"] for each in self.consul.get("/v1/catalog/nodes")], ["old", "shared", "twice"]
+        )
+        self.assertNotIn("mirror", json.dumps(self.instances(self.consul, "own")["shared"]["Service"]))
         self.assertEqual(list(self.instances(self.konsul, "own")), ["shared"])
 
     def test_nothing_is_removed_while_consul_cannot_be_read(self):
