@@ -28,6 +28,7 @@ using TextOr = absl::StatusOr<std::string>;
 // Adding the table first lets its deletion succeed in any case.
 constexpr char kReset[] = "add table inet konsul_proxy\ndelete table inet konsul_proxy\n";
 constexpr Duration kNftTimeout = 30s;
+constexpr int kDnsZone = 8600;  // of connection tracking
 
 // Every value passes one of these functions before it becomes part of a rule.
 absl::Status Invalid(absl::string_view flag, absl::string_view text, absl::string_view expected) {
@@ -142,13 +143,19 @@ TextOr Rules(Api& api, client::Host& host, Parsed parsed) {
   }
   // After the exclusions, so that an agent in this namespace can reach its recursors.
   KONSUL_ASSIGN_OR_RETURN(const std::string dns, DnsRule(parsed));
+  // Without a zone of their own, a redirected query and a later one of the agent that happens to
+  // have the same source port count as one flow, and the agent's query comes back to the agent.
+  const std::string zone =
+      dns.empty() ? ""
+                  : StrCat("  chain dns_zone {\n    type filter hook output priority -300\n",
+                           outbound, "    udp dport 53 ct original zone set ", kDnsZone, "\n  }\n");
   outbound += dns + "    ip daddr 127.0.0.0/8 return\n    ip6 daddr ::1 return\n";
   const auto chain = [](const char* hook, const std::string& rules, const std::string& port) {
     return StrCat("  chain ", hook, " {\n    type nat hook ", hook, " priority -100\n", rules,
                   "    meta l4proto tcp redirect to :", port, "\n  }\n");
   };
   return StrCat("table inet konsul_proxy {\n", chain("prerouting", inbound, in_port),
-                chain("output", outbound, out_port), "}\n");
+                chain("output", outbound, out_port), zone, "}\n");
 }
 
 absl::StatusOr<Outcome> Redirect(Api& api, client::Host& host, const Parsed& parsed) {
