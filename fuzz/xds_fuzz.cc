@@ -1,5 +1,5 @@
-// xDS: the protobuf converter in both directions, and a client's gRPC messages through the
-// protocol.
+// xDS: the protobuf converter in both directions, the values of headers, and a client's gRPC
+// messages through the protocol.
 #include <boost/json.hpp>
 #include <cstddef>
 #include <cstdint>
@@ -9,6 +9,7 @@
 #include "absl/strings/string_view.h"
 #include "core/base/check.h"
 #include "core/base/time.h"
+#include "core/mesh/defaults/header_value.h"
 #include "core/mesh/xds/messages.h"
 #include "core/mesh/xds/peer.h"
 #include "core/mesh/xds/protobuf.h"
@@ -19,7 +20,16 @@
 namespace konsul::xds {
 namespace {
 
+// What is left of a header's value needs no more escaping.
+void Escape(const std::string& input) {
+  constexpr auto kAuthor = central::Author::kUpstream;
+  const std::string format = central::ReadHeaderValue(input, kAuthor).format;
+  const central::HeaderValue again = central::ReadHeaderValue(format, kAuthor);
+  KONSUL_CHECK(again.format == format && again.problem.empty());
+}
+
 void Convert(absl::string_view type, const std::string& input) {
+  Escape(input);
   Decode(type, input).IgnoreError();
   boost::json::error_code error;
   const boost::json::value json = boost::json::parse(input, error);

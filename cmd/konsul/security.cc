@@ -36,6 +36,8 @@ void AddSecurityOptions(const Config& config, node::Options& options) {
   options.tokens = AgentTokensOf(config);
   options.https = config.HttpsAddresses();
   options.enrollment = EnrollmentOf(config);
+  options.settings.Set(peering::Options{SecurityValue(config, "peering.enabled") != "false",
+                                        TlsSettingsOf(config).rpc.verify_incoming});
   options.signs_agents = SecurityValue(config, "auto_encrypt.allow_tls") == "true";
 }
 
@@ -75,7 +77,6 @@ void Security::Attach(const Config& config, node::Options& options) {
                                         SecurityValue(config, "auto_config.intro_token"),
                                         SecurityValue(config, "auto_config.intro_token_file"),
                                         SecurityValue(config, kAuthorizerKey)});
-  options.settings.Set(peering::Options{SecurityValue(config, "peering.enabled") != "false"});
   options.mesh.restricts_gateways = SecurityValue(config, "acl.restrict_mesh_gateways") == "true";
   options.mesh.pki = &pki_;
   options.mesh.tls = options.tls;

@@ -9,6 +9,7 @@
 #include "absl/strings/substitute.h"
 #include "cmd/client/address.h"
 #include "cmd/konsulctl/json.h"
+#include "core/api/warning.h"
 #include "core/base/status.h"
 #include "core/migration/names.h"
 
@@ -34,10 +35,19 @@ void Observe(const http::Request& request, const http::Response& reply, Api::Obs
   seen.filtered |= reply.headers.Has("X-Consul-Results-Filtered-By-ACLs");
   seen.last_was_empty = reply.status == 404 || body == "[]" || body == "{}" || body == "null";
   const bool is_list = reply.headers.Has("X-Consul-Index") || seen.last_was_empty;
+  if (request.method != "GET") NoteWarnings(reply, seen);
   seen.default_deny |= is_list && reply.headers.Get("X-Consul-Default-ACL-Policy") == "deny";
 }
 
 }  // namespace
+
+void NoteWarnings(const http::Response& reply, Api::Observed& seen) {
+  constexpr size_t kWarningsMax = 256;
+  for (size_t i = 0; i < reply.headers.size() && seen.warnings.size() < kWarningsMax; ++i) {
+    if (absl::EqualsIgnoreCase(reply.headers[i].name, api::kWarningHeader))
+      seen.warnings.emplace(reply.headers[i].value);
+  }
+}
 
 Api::Api(const env::Env& env, const env::Endpoint& server, Options options)
     : env_(env),

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -42,6 +43,7 @@ class Api {
     bool last_was_empty = false;
     bool changed_agent = false;  // a write went to the agent itself
     bool reported_filter = false, reported_deny = false;
+    std::set<std::string> warnings;  // of the responses to writes, until they are printed
   };
   struct Options {
     std::string token;
@@ -127,6 +129,9 @@ absl::StatusOr<std::vector<KvPair>> ParsePairs(absl::string_view json);
 absl::StatusOr<std::vector<std::string>> ParseStrings(absl::string_view json);
 // `text` as a JSON string, quotes included.
 std::string JsonString(absl::string_view text);
+
+// Has the warnings of a response printed when the command ends. Those of writes always are.
+void NoteWarnings(const http::Response& reply, Api::Observed& seen);
 
 }  // namespace konsul::ctl
 

@@ -126,10 +126,11 @@ Result Read(Api& api, const Parsed& parsed) {
   if (kind.empty() || name.empty())
     return absl::InvalidArgumentError("-kind and -name are required");
   KONSUL_ASSIGN_OR_RETURN(const Query query, WithMode(parsed, {{"pretty", ""}}));
-  KONSUL_ASSIGN_OR_RETURN(
-      std::string body,
-      RequestBody(api, "GET", absl::StrCat("/v1/config/", kind, "/", name), query));
-  return Outcome::Ok(std::move(body));
+  KONSUL_ASSIGN_OR_RETURN(http::Response reply,
+                          api.Call("GET", absl::StrCat("/v1/config/", kind, "/", name), query));
+  if (reply.status != 200) return UnexpectedReply(reply);
+  NoteWarnings(reply, *api.options().observed);
+  return Outcome::Ok(std::move(reply.body));
 }
 
 Result List(Api& api, const Parsed& parsed) {

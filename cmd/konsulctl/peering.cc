@@ -49,8 +49,9 @@ absl::StatusOr<std::string> Post(Api& api, const Parsed& parsed, const char* pat
 }
 
 Result GenerateToken(Api& api, const Parsed& parsed) {
-  const json::object request = {{"ServerExternalAddresses",
-                                 json::value_from(CommaList(parsed, "server-external-addresses"))}};
+  json::object request = {{"ServerExternalAddresses",
+                           json::value_from(CommaList(parsed, "server-external-addresses"))}};
+  if (parsed.Has("ttl")) request["TTL"] = parsed.Get("ttl");
   KONSUL_ASSIGN_OR_RETURN(const std::string body, Post(api, parsed, "/v1/peering/token", request));
   KONSUL_ASSIGN_OR_RETURN(const json::object response, ParseObject(body));
   return Outcome::Ok((WantsJson(parsed) ? body : Text(response, "PeeringToken")) + "\n");
@@ -208,6 +209,8 @@ std::vector<Command> PeeringCommands() {
   const flags::Flag addresses = {
       "server-external-addresses", Kind::kList, "HOST:PORT,...",
       "Addresses at which the peer reaches this cluster's server ports."};
+  const flags::Flag ttl = {"ttl", Kind::kString, "DURATION",
+                           "How long the token can be used. Default: 168h."};
   const flags::Flag token = {"peering-token", Kind::kString, "TOKEN",
                              "The peer's token, @FILE, or - for standard input. Required."};
   const auto command = [](const char* words, const char* help, std::vector<flags::Flag> own,
@@ -216,7 +219,7 @@ std::vector<Command> PeeringCommands() {
   };
   return {command("peering generate-token",
                   "Print a single-use token with which another cluster peers with this one.",
-                  {name, meta, addresses}, GenerateToken),
+                  {name, meta, addresses, ttl}, GenerateToken),
           command("peering establish", "Peer with the cluster that generated a token.",
                   {name, token, meta}, Establish),
           command("peering list", "List cluster peerings.", WithReadFlags({}), ListPeerings),

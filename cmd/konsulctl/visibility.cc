@@ -48,6 +48,8 @@ std::string WhyIncomplete(Api& api) {
 
 void WarnIfIncomplete(const Api& api, client::Host& host) {
   Api::Observed& seen = *api.options().observed;
+  for (const std::string& each : std::exchange(seen.warnings, {}))
+    host.PrintError("Warning: " + each);
   if (seen.filtered == seen.reported_filter && seen.default_deny == seen.reported_deny) return;
   seen.reported_filter = seen.filtered;
   seen.reported_deny = seen.default_deny;
@@ -63,6 +65,7 @@ absl::StatusOr<Outcome> RunExplained(ServerCommand* run, Api& api, const flags::
     if (why.empty()) return outcome;
     return absl::NotFoundError(absl::StrCat(outcome.status().message(), "\n", why));
   }
+  for (const std::string& each : seen.warnings) outcome->AddNote("Warning: " + each);
   const bool printed_a_value = outcome->is_data && !seen.filtered && !seen.last_was_empty;
   const bool succeeded = outcome->ExitCode() == kExitOk;
   if (succeeded && seen.changed_agent) outcome->AddNote(WhyDatacenterWasIgnored(api));

@@ -12,7 +12,7 @@ namespace konsul::ctl {
 // Why the responses that `api` has received may be incomplete; empty if they are complete.
 std::string WhyIncomplete(Api& api);
 
-// For a command that keeps running: prints each such reason once, as a warning.
+// For a command that keeps running: prints each such reason, and each server's warning, once.
 void WarnIfIncomplete(const Api& api, client::Host& host);
 
 // Runs a ServerCommand, and adds such a reason to its outcome or error. The exit code stays.

@@ -351,7 +351,8 @@ absl::Status NormalizeProxy(catalog::Service& service) {
     const std::string name = JsonView(each)["Name"].Text();
     if (!each.get_object().contains("Required") && name != "builtin/ext-authz") continue;
     return Invalid("Envoy extension \"", name,
-                   "\" may restrict traffic, and Konsul does not apply extensions: remove it");
+                   "\" may restrict traffic, and has no effect in a registration: move it to the "
+                   "service-defaults entry");
   }
   if (json::value* upstreams = proxy.if_contains("Upstreams")) {
     KONSUL_RETURN_IF_ERROR(CompleteUpstreams(upstreams->get_array(), mode == "transparent"));

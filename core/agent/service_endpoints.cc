@@ -19,10 +19,12 @@
 #include "core/api/filtering.h"
 #include "core/api/parameters.h"
 #include "core/api/reply.h"
+#include "core/api/warning.h"
 #include "core/base/hash.h"
 #include "core/base/status.h"
 #include "core/catalog/instances.h"
 #include "core/record/json.h"
+#include "core/record/json_view.h"
 
 namespace konsul::agent {
 namespace {
@@ -38,6 +40,13 @@ absl::Status UnknownService(absl::string_view id) {
                    "\". Ensure that the service ID is passed, not the service name."));
 }
 
+bool HasExtensions(const Registration& registration) {
+  if (registration.service.proxy.Has("EnvoyExtensions")) return true;
+  if (registration.sidecar.empty()) return false;
+  const boost::json::value sidecar = record::ParseJson(registration.sidecar).value_or(nullptr);
+  return !record::JsonView(sidecar).Option("Proxy").Option("EnvoyExtensions").IsEmpty();
+}
+
 Answer Register(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(Registration registration,
                           ReadService(call.request.body, call.node.agent->state().node()));
@@ -46,10 +55,16 @@ Answer Register(Call& call) {
   const bool replaces = replace && (replace->empty() || *replace == "true");
   KONSUL_ASSIGN_OR_RETURN(Agent* const agent, OpenAgent(call));
   const std::string id = registration.service.id;
+  Response response;
+  if (HasExtensions(registration)) {
+    response.headers.Add(api::kWarningHeader,
+                         "EnvoyExtensions have no effect in a registration: move them to the "
+                         "service-defaults entry.");
+  }
   Registration before = agent->Before(registration);
   KONSUL_RETURN_IF_ERROR(agent->RegisterService(std::move(registration), replaces));
   KONSUL_RETURN_IF_ERROR(agent->AwaitOrUndo(id, std::move(before)));
-  return Response();
+  return response;
 }
 
 Answer Deregister(Call& call) {

@@ -19,6 +19,7 @@
 #include "core/catalog/instances.h"
 #include "core/catalog/roles.h"
 #include "core/gossip/pool.h"
+#include "core/mesh/xds/report.h"
 #include "core/record/text.h"
 #include "core/state/keys.h"
 #include "core/state/rows.h"
@@ -112,6 +113,26 @@ absl::Status MeasureRemediation(const state::ReadTxn& tables, Duration now, Meas
   });
 }
 
+// One for each service. What Konsul could not generate or the built-in proxy lacks is no rejection.
+absl::Status MeasureProxies(const state::ReadTxn& tables, Measurements& out) {
+  std::map<std::string, bool> denies;  // by service
+  KONSUL_RETURN_IF_ERROR(state::ScanRows<xds::Report>(tables, "", [&](const xds::Report& report) {
+    for (const xds::Rejection& each : report.rejections) {
+      if (each.type == "config" || each.type == "unsupported") continue;
+      denies[state::ServiceNameKey(report.service)] |= each.type == xds::kDenied;
+    }
+    return true;
+  }));
+  for (const auto& [service, is_denying] : denies) {
+    out.push_back({Type::kProxyRejection, service, is_denying ? 2.0 : 1.0,
+                   absl::StrCat("A proxy of ", service, " rejects its configuration",
+                                is_denying ? ", and denies traffic" : "",
+                                ". For the reason: konsulctl connect status"),
+                   service});
+  }
+  return absl::OkStatus();
+}
+
 absl::Status MeasureQuotas(const state::ReadTxn& tables, const std::string& name,
                            Measurements& out) {
   KONSUL_ASSIGN_OR_RETURN(const auto space, tenant::Find(tables, name));
@@ -188,7 +209,7 @@ std::string Violation(const Rule& rule, const Measurement& measured) {
   }
   if (measured.value < threshold) return "";
   if (measured.type == Type::kAnomaly || measured.type == Type::kRemediation ||
-      measured.type == Type::kStale) {
+      measured.type == Type::kProxyRejection || measured.type == Type::kStale) {
     return measured.name;
   }
   if (measured.type == Type::kQuota)
@@ -301,6 +322,7 @@ absl::StatusOr<std::vector<Measurement>> Measure(api::Node& space) {
     KONSUL_RETURN_IF_ERROR(MeasureAnomalies(tables, out));
   if (!api::IsDisabled(space, remedy::kFeatureName))
     KONSUL_RETURN_IF_ERROR(MeasureRemediation(tables, WallNow(space), out));
+  KONSUL_RETURN_IF_ERROR(MeasureProxies(tables, out));
   if (space.scope != 0) KONSUL_RETURN_IF_ERROR(MeasureQuotas(tables, space.name_space, out));
   KONSUL_RETURN_IF_ERROR(tables.status());
   return out;

@@ -26,7 +26,8 @@ struct Measurement {
   std::string service = {}, output = {}, cause = {};
 };
 
-// Flapping, anomalies, remediation, quotas, replication lag and certificates in one namespace.
+// Flapping, anomalies, remediation, proxies, quotas, replication lag and certificates in one
+// namespace.
 absl::StatusOr<std::vector<Measurement>> Measure(api::Node& space);
 
 // The summary of a violation that is due only to maintenance, and raises no alert.

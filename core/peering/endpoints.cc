@@ -4,6 +4,7 @@
 
 #include "core/api/execute.h"
 #include "core/api/reply.h"
+#include "core/api/warning.h"
 #include "core/base/status.h"
 #include "core/mesh/ca/trust_domain.h"
 #include "core/mesh/config/request.h"
@@ -12,6 +13,7 @@
 #include "core/peering/feature.h"
 #include "core/peering/links.h"
 #include "core/record/text.h"
+#include "core/state/meta.h"
 #include "core/state/rows.h"
 
 namespace konsul::peering {
@@ -27,13 +29,18 @@ constexpr auto kPeeringRead =
 constexpr auto kPeeringWrite =
     api::Needs("peering:write", api::Resource::kPeering, api::Access::kWrite);
 
-// The new peering that a request describes. `value` receives its member `key`.
-absl::StatusOr<Peering> ReadRequest(Call& call, absl::string_view key, auto& value) {
+constexpr Duration kTokenTtl = 7 * 24h, kTokenTtlMax = 365 * 24h;
+
+// The new peering that a request describes. `value` receives its member `key`, and `ttl` its TTL if
+// it may have one.
+absl::StatusOr<Peering> ReadRequest(Call& call, absl::string_view key, auto& value,
+                                    Duration* ttl = nullptr) {
   KONSUL_ASSIGN_OR_RETURN(const json::value body, record::ParseJson(call.request.body));
   Peering row{.id = call.node.ids.NewUuid()};
   std::string partition;
   record::JsonReader reader(body);
-  reader.Known({"PeerName", "Partition", "Meta", key});
+  reader.Known({"PeerName", "Partition", "Meta", key, ttl == nullptr ? key : "TTL"});
+  if (ttl != nullptr) reader.Read("TTL", *ttl);
   reader.Read("PeerName", row.name);
   reader.Read("Partition", partition);
   reader.Read("Meta", row.meta);
@@ -57,8 +64,15 @@ absl::Status NameTaken(const Peering& row, absl::string_view how) {
 Answer GenerateToken(Call& call) {
   api::Node& node = call.node;
   Token token{.secret = NewSecret(node.env.secrets)};
-  KONSUL_ASSIGN_OR_RETURN(const Peering wanted,
-                          ReadRequest(call, "ServerExternalAddresses", token.manual_addresses));
+  Duration ttl{};
+  KONSUL_ASSIGN_OR_RETURN(const Peering wanted, ReadRequest(call, "ServerExternalAddresses",
+                                                            token.manual_addresses, &ttl));
+  if (ttl < Duration() || ttl > kTokenTtlMax)
+    return absl::InvalidArgumentError("TTL must be a positive duration of at most 8760h");
+  if (ttl != Duration()) KONSUL_RETURN_IF_ERROR(api::RequireLevel(node, state::kLevelShares));
+  const bool expires = state::LevelOf(*node.store.Read()) >= state::kLevelShares;
+  const WallTime expiry{node.env.clock.WallNow().ns +
+                        (ttl == Duration() ? kTokenTtl : ttl).count()};
   KONSUL_RETURN_IF_ERROR(
       Annotate(ValidateAddresses(token.manual_addresses), "ServerExternalAddresses"));
   KONSUL_RETURN_IF_ERROR(Edit(node, wanted.name, [&](Peering& row) {
@@ -71,11 +85,22 @@ Answer GenerateToken(Call& call) {
     row.meta = wanted.meta;
     row.token_secret = token.secret;
     token.peer_id = row.id;
+    if (!expires) return absl::OkStatus();
+    row.token_expires = static_cast<uint64_t>(expiry.ns);
+    row.token_restored =
+        std::string(node.store.Read()->Get(Table::kMeta, state::kMetaRestored).value_or(""));
     return absl::OkStatus();
   }));
   KONSUL_ASSIGN_OR_RETURN(token.addresses, ServerAddresses(node));
   token.cluster = ToHex(node.cluster.Stats().cluster.value);
-  return mesh::ValueReply(call.request, json::object{{"PeeringToken", token.Text()}});
+  http::Response response =
+      mesh::ValueReply(call.request, json::object{{"PeeringToken", token.Text()}});
+  if (!node.Get<Links>().verifies_incoming()) {
+    response.headers.Add(api::kWarningHeader,
+                         "The server port does not verify its clients, so a peer that can reach it "
+                         "can take over this cluster. Set verify_incoming, or use -secure.");
+  }
+  return response;
 }
 
 // Whether `wanted` may be stored next to `other`, or in its place.
@@ -109,6 +134,11 @@ Answer Establish(Call& call) {
   KONSUL_RETURN_IF_ERROR(CatchUp(node));
   KONSUL_ASSIGN_OR_RETURN(const auto all, state::ListRows<Peering>(*node.store.Read()));
   for (const Peering& other : all.rows) KONSUL_RETURN_IF_ERROR(CheckAgainst(wanted, other));
+  const auto is_other = [&](const Peering& each) {
+    return each.state != kDeleted && each.name != wanted.name;
+  };
+  if (std::cmp_greater_equal(std::ranges::count_if(all.rows, is_other), kPeeringsMax))
+    return absl::FailedPreconditionError(TooManyPeerings());
   KONSUL_RETURN_IF_ERROR(node.Get<Links>().Redeem(wanted, token.secret));
   KONSUL_RETURN_IF_ERROR(Edit(node, wanted.name, [&](Peering& row) {
     KONSUL_RETURN_IF_ERROR(CheckAgainst(wanted, row));
@@ -182,8 +212,10 @@ void WatchExports(state::WatchSet& watches) {
 }
 
 absl::StatusOr<json::object> Describe(const state::ReadTxn& txn, const Peer& peer,
-                                      const Exports& exports) {
+                                      const Exports& exports, WallTime now) {
   Peering row = peer.peering;
+  if (row.state == kPending && !row.HasValidToken(txn, now))
+    row.error = "the token has expired, or is older than a restore: generate a new one";
   if (row.error.empty()) row.error = peer.distrust;
   json::array imported, exported;
   KONSUL_RETURN_IF_ERROR(
@@ -199,6 +231,9 @@ absl::StatusOr<json::object> Describe(const state::ReadTxn& txn, const Peer& pee
   if (const uint64_t time = NumberAt(txn, PrefixOf(row.name, kContact)))
     contact = record::FormatRfc3339(WallTime{static_cast<int64_t>(time)});
   json::object out = ObjectOf(row);
+  if (row.token_expires != 0 && row.HasValidToken(txn, now))
+    out["TokenExpirationTime"] =
+        record::FormatRfc3339(WallTime{static_cast<int64_t>(row.token_expires)});
   if (!peer.cluster.roots.empty()) out["PeerCAPems"] = json::value_from(peer.cluster.roots);
   out["StreamStatus"] = json::object{{"ImportedServices", std::move(imported)},
                                      {"ExportedServices", std::move(exported)},
@@ -226,7 +261,8 @@ absl::StatusOr<json::array> DescribePeerings(Call& call) {
   json::array list;
   for (const Peer& peer : peers) {
     if (!call.rest.empty() && peer.peering.name != call.rest) continue;
-    KONSUL_ASSIGN_OR_RETURN(list.emplace_back(nullptr), Describe(*tables, peer, exports));
+    KONSUL_ASSIGN_OR_RETURN(list.emplace_back(nullptr),
+                            Describe(*tables, peer, exports, call.node.env.clock.WallNow()));
   }
   KONSUL_RETURN_IF_ERROR(tables->status());
   return list;
@@ -282,6 +318,12 @@ Answer ListMeshPeers(Call& call) {
                                           {"Namespace", item.space},
                                           {"Protocol", item.protocol},
                                           {"InMesh", item.in_mesh}});
+          const auto has = [&](absl::string_view kind) {
+            return tables->Get(kImports, PrefixOf(peering.name, kind, item.space, item.name))
+                .has_value();
+          };
+          if (std::ranges::any_of(mesh::kRoutingKinds, has))
+            imported.back().get_object()["Routed"] = true;
           return true;
         }));
     list.push_back(json::object{{"Name", peering.name},
@@ -289,6 +331,7 @@ Answer ListMeshPeers(Call& call) {
                                 {"Datacenter", cluster.datacenter},
                                 {"RootPEMs", json::value_from(cluster.roots)},
                                 {"Imported", std::move(imported)}});
+    if (peering.state == kFailing) list.back().get_object()["Disconnected"] = true;
   }
   KONSUL_RETURN_IF_ERROR(tables->status());
   return mesh::ValueReply(call.request, std::move(list));

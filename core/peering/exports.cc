@@ -1,5 +1,7 @@
 #include "core/peering/exports.h"
 
+#include <boost/json/serialize.hpp>
+
 #include "absl/strings/ascii.h"
 #include "core/api/namespaces.h"
 #include "core/base/hash.h"
@@ -65,6 +67,20 @@ absl::StatusOr<std::vector<std::string>> AllNames(const state::ReadTxn& tables) 
   }
 }
 
+// "*" also stands for the names that only a router, splitter or resolver defines.
+absl::Status AddRoutedNames(const state::ReadTxn& txn, const std::string& space,
+                            std::vector<std::string>& names) {
+  for (const absl::string_view kind : mesh::kRoutingKinds) {
+    const std::string prefix = mesh::EntryKey(kind, "", space);
+    KONSUL_RETURN_IF_ERROR(state::ScanRows<mesh::Entry>(txn, prefix, [&](const mesh::Entry& entry) {
+      const mesh::Name name = mesh::Name::FromKey(entry.name);
+      if (name.space == space) names.push_back(name.name);
+      return true;
+    }));
+  }
+  return absl::OkStatus();
+}
+
 // Runs the writer of a list on each of its rows.
 absl::Status Visit(const api::FrozenTables& tables, const api::Rows& rows) {
   record::JsonWriter unused(false);
@@ -109,6 +125,7 @@ absl::StatusOr<Exports> Exports::Read(const state::ReadTxn& txn) {
       std::vector<std::string> names = {pattern.name};
       if (pattern.name == "*") {
         KONSUL_ASSIGN_OR_RETURN(names, InScope(txn, scope, &AllNames));
+        KONSUL_RETURN_IF_ERROR(AddRoutedNames(txn, space, names));
       }
       for (const std::string& name : names) {
         const Id id(space, absl::AsciiStrToLower(name));
@@ -133,14 +150,22 @@ absl::Status Exporter::ReadExports() {
   KONSUL_ASSIGN_OR_RETURN(exports_, Exports::Read(tables));
   std::erase_if(exports_.services,
                 [&](const auto& each) { return !each.second.peers.contains(peering_.name); });
+  if (!routes_) return tables.status();
+  KONSUL_ASSIGN_OR_RETURN(const auto reach, node_.Get<mesh::ExportedRouting>().Current());
+  const auto own = reach->peers.find(peering_.name);
+  reached_ = own == reach->peers.end() ? mesh::Reach::Services() : own->second;
   return tables.status();
 }
 
-absl::StatusOr<bool> Exporter::IsExported(const Exports::Id& id) {
+absl::Status Exporter::FollowUnexports() {
   const bool changed =
       node_.store.Read()->Get(Table::kConfigEntries, ExportsKey()).value_or("") != entry_;
-  if (changed) KONSUL_RETURN_IF_ERROR(ReadExports());
-  return exports_.services.contains(id);
+  return changed ? ReadExports() : absl::OkStatus();
+}
+
+const mesh::Reach::Service* Exporter::Reached(const Exports::Id& id) const {
+  const auto found = reached_.find(mesh::Name(id.second, id.first).Key());
+  return found == reached_.end() ? nullptr : &found->second;
 }
 
 absl::StatusOr<bool> Exporter::IsCurrent(const Group& group) {
@@ -196,7 +221,8 @@ absl::Status Exporter::UpdateService(const Exports::Id& id, const std::string& n
   std::vector<Item> items;
   KONSUL_RETURN_IF_ERROR(Collect({kProxies, id.first, name}, group, items));
   Item service{kService, id.first, name};
-  service.in_mesh = group.in_mesh = !items.empty();
+  group.in_mesh = !items.empty();
+  const size_t proxies = items.size();
   KONSUL_RETURN_IF_ERROR(Collect({kInstances, id.first, name}, group, items));
   {
     const auto txn = node_.store.Read();
@@ -204,11 +230,41 @@ absl::Status Exporter::UpdateService(const Exports::Id& id, const std::string& n
     KONSUL_ASSIGN_OR_RETURN(service.protocol,
                             mesh::ProtocolOf(entries, mesh::Name(name, id.first).Key()));
   }
-  items.push_back(std::move(service));
   // Reading suspends, so the instances may be newer than an unexport.
-  KONSUL_ASSIGN_OR_RETURN(const bool exported, IsExported(id));
-  if (!exported) items.clear();
+  KONSUL_RETURN_IF_ERROR(FollowUnexports());
+  const mesh::Reach::Service* const reached = Reached(id);
+  if (exports_.services.contains(id)) {
+    service.in_mesh = group.in_mesh || (reached != nullptr && !reached->is_target);
+    items.push_back(std::move(service));
+  } else {
+    items.resize(reached != nullptr && reached->is_target ? proxies : 0);
+  }
   return Publish(std::move(items), group);
+}
+
+absl::Status Exporter::UpdateRouting() {
+  if (routing_.index == exports_.index) return absl::OkStatus();
+  routing_.index = exports_.index;
+  std::vector<Item> items;
+  for (const absl::string_view kind : mesh::kRoutingKinds) {
+    for (const auto& [key, service] : reached_) {
+      if (!service.kinds.contains(std::string(kind))) continue;
+      KONSUL_ASSIGN_OR_RETURN(
+          const auto entry,
+          state::FindRow<mesh::Entry>(*node_.store.Read(), mesh::EntryKey(kind, key)));
+      if (!entry) continue;
+      KONSUL_RETURN_IF_ERROR(node_.long_reads.Work(entry->body.size()));
+      boost::json::object shown = entry->Shown();
+      for (const char* member : {"Kind", "Name", "Meta", "CreateIndex", "ModifyIndex"})
+        shown.stable_erase(member);
+      const mesh::Name name = mesh::Name::FromKey(service.key);
+      items.push_back({.type = std::string(kind),
+                       .space = name.space,
+                       .name = name.name,
+                       .entry = serialize(shown)});
+    }
+  }
+  return Publish(std::move(items), routing_);
 }
 
 absl::Status Exporter::UpdateCluster(bool with_gateways) {
@@ -229,7 +285,12 @@ absl::Status Exporter::UpdateCluster(bool with_gateways) {
 
 absl::Status Exporter::Update() {
   KONSUL_RETURN_IF_ERROR(ReadExports());
-  const auto exported = exports_.services;
+  auto exported = exports_.services;
+  for (const auto& [key, service] : reached_) {
+    const mesh::Name name = mesh::Name::FromKey(service.key);
+    exported.try_emplace({name.space, absl::AsciiStrToLower(name.name)},
+                         Exports::Service{name.name, {}});
+  }
   for (auto each = services_.begin(); each != services_.end();) {
     const bool stays = exported.contains(each->first);
     if (!stays) KONSUL_RETURN_IF_ERROR(Publish({}, each->second));
@@ -240,6 +301,7 @@ absl::Status Exporter::Update() {
     KONSUL_RETURN_IF_ERROR(UpdateService(id, service.name));
     in_mesh |= services_[id].in_mesh;
   }
+  KONSUL_RETURN_IF_ERROR(UpdateRouting());
   KONSUL_RETURN_IF_ERROR(UpdateCluster(in_mesh));
   Group outdated{.sent = std::exchange(held_, {})};
   KONSUL_RETURN_IF_ERROR(Publish({}, outdated));

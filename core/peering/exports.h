@@ -35,9 +35,13 @@ class Exporter {
   using Digests = std::set<uint64_t>;
   using Send = std::function<absl::Status(const std::string& page)>;
 
-  // `held`: the items that the peer has from earlier connections.
-  Exporter(api::Node& node, Peering peering, Digests held, Send send)
-      : node_(node), peering_(std::move(peering)), held_(std::move(held)), send_(std::move(send)) {}
+  // `held`: the items that the peer has from earlier connections. `routes`: it takes routing.
+  Exporter(api::Node& node, Peering peering, Digests held, bool routes, Send send)
+      : node_(node),
+        peering_(std::move(peering)),
+        held_(std::move(held)),
+        routes_(routes),
+        send_(std::move(send)) {}
 
   // Sends what has changed in this server's tables since the last call. Suspends. After an error,
   // which is that of `send` or api::FrozenTables, the connection has to end.
@@ -53,10 +57,13 @@ class Exporter {
   };
 
   absl::StatusOr<bool> IsCurrent(const Group& group);
-  absl::StatusOr<bool> IsExported(const Exports::Id& id);
+  absl::Status FollowUnexports();
+  // Null unless the routing of an exported service passes through this one.
+  const mesh::Reach::Service* Reached(const Exports::Id& id) const;
   absl::Status ReadExports();
   absl::Status Collect(Item model, Group& group, std::vector<Item>& items);
   absl::Status UpdateService(const Exports::Id& id, const std::string& name);
+  absl::Status UpdateRouting();
   absl::Status UpdateCluster(bool with_gateways);
   absl::Status Publish(std::vector<Item> items, Group& group);
   absl::Status Append(char verb, absl::string_view text);
@@ -64,9 +71,12 @@ class Exporter {
   api::Node& node_;
   const Peering peering_;
   Digests held_;  // those not yet found to be current
+  const bool routes_;
   const Send send_;
   Exports exports_;
-  std::string entry_;  // as stored, when `exports_` were read
+  mesh::Reach::Services reached_;  // as of `exports_`
+  Group routing_;                  // their entries
+  std::string entry_;              // as stored, when `exports_` were read
   std::map<Exports::Id, Group> services_;
   Group cluster_;
   std::string page_;

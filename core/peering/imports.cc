@@ -8,6 +8,7 @@
 #include "core/base/hash.h"
 #include "core/base/status.h"
 #include "core/catalog/instances.h"
+#include "core/mesh/config/schema.h"
 #include "core/record/codec_impl.h"
 #include "core/record/json_impl.h"
 #include "core/state/keys.h"
@@ -45,6 +46,7 @@ absl::Status Validate(const Item& item) {
         IsDomain(item.datacenter) && IsDomain(item.trust_domain) && item.roots.size() <= kRootsMax,
         "trust bundle");
   }
+  if (item.is_entry()) return mesh::Entry{item.type, item.name, item.entry}.Validate();
   if (item.type == kService) return Require(IsDomain(item.protocol), "protocol");
   KONSUL_RETURN_IF_ERROR(state::ValidateNodeName(item.node.name));
   const auto has_port = [](const auto& each) { return each.port <= UINT16_MAX; };
@@ -123,6 +125,14 @@ absl::StatusOr<Item> Item::Parse(absl::string_view json) {
   item.Redact();
   KONSUL_RETURN_IF_ERROR(catalog::Complete(item.service));
   KONSUL_RETURN_IF_ERROR(Validate(item));
+  if (!item.is_entry()) {
+    item.entry.clear();
+    return item;
+  }
+  boost::json::object entry = mesh::Entry{item.type, item.name, item.entry}.Json();
+  KONSUL_ASSIGN_OR_RETURN(mesh::Entry parsed,
+                          mesh::ParseEntry(std::move(entry), mesh::Origin::kConfig, item.space));
+  item.entry = std::move(parsed.body);
   return item;
 }
 
@@ -185,6 +195,14 @@ state::OutcomeOr Apply(state::Effects& effects, const Import& import) {
 
 uint64_t NumberAt(const state::ReadTxn& txn, absl::string_view key) {
   return state::DecodeU64(txn.Get(kImports, key).value_or("")).value_or(0);
+}
+
+bool IsLost(const state::ReadTxn& txn, absl::string_view peer, WallTime now) {
+  constexpr Duration kLostAfter = 30s;  // longer than a change of leader on either side
+  const auto peering =
+      state::FindRow<Peering>(txn, absl::AsciiStrToLower(peer)).value_or(std::nullopt);
+  const auto contact = static_cast<int64_t>(NumberAt(txn, PrefixOf(peer, kContact)));
+  return peering && peering->state == kFailing && Duration(now.ns - contact) > kLostAfter;
 }
 
 absl::StatusOr<Item> ClusterOf(const state::ReadTxn& txn, absl::string_view peer) {

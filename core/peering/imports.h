@@ -10,6 +10,7 @@
 
 #include "core/api/list.h"
 #include "core/catalog/answers.h"
+#include "core/mesh/config/exported_routing.h"
 #include "core/peering/peering.h"
 #include "core/record/json_reader.h"
 
@@ -21,10 +22,18 @@ inline constexpr size_t kItemBytesMax = 128 << 10;  // as JSON
 // The types of items. The last three are lists of instances.
 inline constexpr char kCluster[] = "cluster", kService[] = "service", kInstances[] = "instances",
                       kProxies[] = "proxies", kGateways[] = "gateways";
-inline constexpr const char* kTypes[] = {kCluster, kService, kInstances, kProxies, kGateways};
+// A peer sends the types of mesh::kRoutingKinds only on request, because version 1.0 refuses them.
+inline constexpr absl::string_view kTypes[] = {kCluster,
+                                               kService,
+                                               kInstances,
+                                               kProxies,
+                                               kGateways,
+                                               mesh::kServiceResolver,
+                                               mesh::kServiceSplitter,
+                                               mesh::kServiceRouter};
 // Rows that are no items.
 inline constexpr char kByNode[] = "node", kVersion[] = "version", kContact[] = "contact";
-// Has the index of the last change to any item of kCluster or kService.
+// Has the index of the last change to any item that is no instance.
 inline constexpr char kDirectoryKey[] = "!";
 inline constexpr char kMaintenance[] = "maintenance";
 
@@ -38,6 +47,8 @@ struct Item {
   // kService
   std::string protocol = {};
   bool in_mesh = false;
+  // A config entry: its other members, as the API shows them in JSON, or else as Entry::body
+  std::string entry = {};
   // An instance
   catalog::Node node = {};
   catalog::Service service = {};
@@ -46,7 +57,8 @@ struct Item {
   uint64_t digest = 0;  // of the JSON that the peer sent
   uint64_t create_index = 0, modify_index = 0;
 
-  bool is_instance() const { return type != kCluster && type != kService; }
+  bool is_entry() const { return std::ranges::contains(mesh::kRoutingKinds, type); }
+  bool is_instance() const { return type != kCluster && type != kService && !is_entry(); }
   // Removes what must not cross a cluster's boundary, in either direction.
   void Redact();
   // From a peer, so untrusted. InvalidArgument or OutOfRange says what is wrong.
@@ -70,7 +82,7 @@ struct Item {
         field("InMesh", &Item::in_mesh, 8), record::Embedded("Node", &Item::node, 9),
         record::Embedded("Service", &Item::service, 10), field("Status", &Item::status, 11),
         record::Hidden(&Item::digest, 12), record::Hidden(&Item::create_index, 13),
-        record::Hidden(&Item::modify_index, 14));
+        record::Hidden(&Item::modify_index, 14), field("Entry", &Item::entry, 15));
   }
   friend bool operator==(const Item&, const Item&) = default;
 };
@@ -107,7 +119,14 @@ uint64_t NumberAt(const state::ReadTxn& txn, absl::string_view key);
 // Empty before the peer has sent it.
 absl::StatusOr<Item> ClusterOf(const state::ReadTxn& txn, absl::string_view peer);
 
+// Whether the peering has had no connection for so long that the health of its imports is no guide.
+bool IsLost(const state::ReadTxn& txn, absl::string_view peer, WallTime now);
+
 // reads.cc
+
+// For mesh::ImportedRouting.
+mesh::ImportedRouting::Watch WatchRouting;
+mesh::ImportedRouting::Find FindRouting;
 
 // Local rules cannot name a peer's services, so a token reads all imports or none.
 bool ReadsImports(const policy::Authorizer& rights);

@@ -39,7 +39,13 @@ std::optional<Peering> Latest(api::Node& node, const Peering& peering) {
 void AddRuntimes(api::Runtimes& runtimes) {
   if (!runtimes.settings().Get<Options>().enabled) return;
   runtimes.Add<api::ImportedReads>(ImportedEndpoints());
+  runtimes.Add<mesh::ImportedRouting>(&WatchRouting, &FindRouting);
   runtimes.Add<Links>();
+}
+
+absl::Status Links::Reload(const api::RuntimeSettings& settings) {
+  verifies_incoming_ = settings.Get<Options>().verifies_incoming;
+  return absl::OkStatus();
 }
 
 void Links::Start(fiber::Group&) {
@@ -107,11 +113,12 @@ absl::StatusOr<std::unique_ptr<Channel>> Links::Connect(const Peering& peering, 
   std::string text = "cannot reach the peer's server port";
   for (const auto& [address, error] : errors) {
     if (absl::IsPermissionDenied(error)) {
-      return absl::InvalidArgumentError(absl::StrCat(
-          "the peer at ", address,
-          redeems ? " refuses the peering token, which was already used, replaced or deleted"
-                  : " no longer knows this peering",
-          ": generate a new token there"));
+      return absl::InvalidArgumentError(
+          absl::StrCat("the peer at ", address,
+                       redeems ? " refuses the peering token, which was already used, replaced or "
+                                 "deleted, has expired, or is older than a restore"
+                               : " no longer knows this peering",
+                       ": generate a new token there"));
     }
     absl::StrAppend(&text, "; ", address, ": ", error.message());
   }
@@ -169,7 +176,10 @@ absl::Status Links::Redeem(const Peering& peering, const std::string& token_secr
 absl::StatusOr<Peering> Links::Find(const std::string& id) {
   KONSUL_RETURN_IF_ERROR(CatchUp(node_));
   for (Peering& each : AllPeerings(node_)) {
-    if (each.id == id && !each.dials()) return std::move(each);
+    if (each.id != id || each.dials()) continue;
+    if (!each.HasValidToken(*node_.store.Read(), node_.env.clock.WallNow()))
+      each.token_secret.clear();
+    return std::move(each);
   }
   return Peering();
 }
@@ -184,7 +194,8 @@ absl::Status Links::Serve(const Peering& peering, const Claim& claim, Channel& c
   KONSUL_ASSIGN_OR_RETURN(const std::string secret,
                           channel.Receive(kSecretSize, now + kSilenceMax));
   KONSUL_RETURN_IF_ERROR(Edit(node_, peering.name, [&](Peering& row) {
-    if (row.token_secret != peering.token_secret || secret.size() != kSecretSize)
+    if (row.token_secret != peering.token_secret || secret.size() != kSecretSize ||
+        !row.HasValidToken(*node_.store.Read(), node_.env.clock.WallNow()))
       return absl::PermissionDeniedError("the peering token is no longer valid");
     row.token_secret.clear();
     if (row.ended()) row.trust_domain.clear();

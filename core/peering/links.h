@@ -37,6 +37,9 @@ class Links final : public api::Runtime {
   // Serves a dialer that has proved its claim. Suspends until the connection ends, and says why.
   absl::Status Serve(const Peering& peering, const Claim& claim, Channel& channel);
 
+  bool verifies_incoming() const { return verifies_incoming_; }  // as Options has it
+
+  absl::Status Reload(const api::RuntimeSettings& settings) override;
   void Start(fiber::Group&) override;
   void Stop() override;
   void AppendMetrics(std::vector<api::Reading>& out) override;
@@ -51,7 +54,7 @@ class Links final : public api::Runtime {
 
   api::Node& node_;
   std::optional<state::WatchIndex::Following> following_;
-  bool running_ = false;
+  bool running_ = false, verifies_incoming_ = false;
   std::map<std::string, Instant> accepted_;  // the last connection, by its secret
   fiber::Group fibers_;
 };

@@ -5,7 +5,8 @@
 namespace konsul::peering {
 
 struct Options {
-  bool enabled = true;  // false: the server has none of the feature's runtimes
+  bool enabled = true;             // false: the server has none of the feature's runtimes
+  bool verifies_incoming = false;  // the server port admits only clients with a certificate
 };
 
 }  // namespace konsul::peering

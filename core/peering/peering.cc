@@ -9,6 +9,7 @@
 #include "core/peering/imports.h"
 #include "core/record/codec_impl.h"
 #include "core/record/json_impl.h"
+#include "core/state/meta.h"
 #include "core/state/rows.h"
 
 namespace konsul::peering {
@@ -44,6 +45,18 @@ absl::Status Peering::Validate() const {
   return valid.ok() ? valid : absl::InvalidArgumentError(absl::StrCat("Meta: ", valid.message()));
 }
 
+std::string TooManyPeerings() {
+  return absl::StrCat("The limit of ", kPeeringsMax, " peerings is reached; delete one first");
+}
+
+bool Peering::HasValidToken(const state::ReadTxn& txn, WallTime now) const {
+  if (token_secret.empty()) return false;
+  if (state::LevelOf(txn) < state::kLevelShares) return true;
+  const bool has_expired = token_expires != 0 && std::cmp_greater_equal(now.ns, token_expires);
+  return !has_expired &&
+         token_restored == txn.Get(state::Table::kMeta, state::kMetaRestored).value_or("");
+}
+
 state::OutcomeOr Apply(state::Effects& effects, const Change& change) {
   const Peering& row = change.row;
   KONSUL_ASSIGN_OR_RETURN(const auto before, state::FindRow<Peering>(effects.read(), change.key));
@@ -62,10 +75,7 @@ state::OutcomeOr Apply(state::Effects& effects, const Change& change) {
     }
     return true;
   }));
-  if (!before && live >= kPeeringsMax) {
-    return state::Outcome::Refused(
-        absl::StrCat("The limit of ", kPeeringsMax, " peerings is reached; delete one first"));
-  }
+  if (!before && live >= kPeeringsMax) return state::Outcome::Refused(TooManyPeerings());
   if (before && !before->ended() && (removes || row.ended())) {
     KONSUL_RETURN_IF_ERROR(effects.DeletePrefix(kImports, PrefixOf(before->name)));
   }

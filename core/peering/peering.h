@@ -41,7 +41,13 @@ struct Peering {
   std::string trust_domain = {};
   uint64_t claimed = 0;
   uint64_t create_index = 0, modify_index = 0;
+  // Of the unused token, from state::kLevelShares: its expiry in nanoseconds since the Unix epoch,
+  // and state::kMetaRestored when it was generated. A restore could make a used token unused again.
+  uint64_t token_expires = 0;
+  std::string token_restored = {};
 
+  // Whether there is an unused token that can still be redeemed.
+  bool HasValidToken(const state::ReadTxn& txn, WallTime now) const;
   bool dials() const { return !peer_id.empty(); }
   bool ended() const { return state == kTerminated || state == kDeleted; }
 
@@ -64,6 +70,7 @@ struct Peering {
         Hidden(&Peering::session, 9),
         Field("Error", &Peering::error, 10).WhenEmpty(record::Empty::kLeftOut),
         Hidden(&Peering::trust_domain, 13), Hidden(&Peering::claimed, 14),
+        Hidden(&Peering::token_expires, 15), Hidden(&Peering::token_restored, 16),
         Field("CreateIndex", &Peering::create_index, 11).Label("indexes"),
         Field("ModifyIndex", &Peering::modify_index, 12).Label("indexes"));
   }
@@ -104,6 +111,8 @@ struct Token {
                         Field("ClusterID", &Token::cluster, 4));
   }
 };
+
+std::string TooManyPeerings();  // the message
 
 // Both InvalidArgument.
 absl::Status ValidateName(absl::string_view name);

@@ -6,6 +6,7 @@
 #include "core/base/status.h"
 #include "core/catalog/instances.h"
 #include "core/peering/feature.h"
+#include "core/state/meta.h"
 #include "core/state/rows.h"
 
 namespace konsul::peering {
@@ -174,7 +175,32 @@ Answer NodeServices(Call& call) {
   return api::ListReply(call, std::move(tables), std::move(rows));
 }
 
+Answer Chain(Call& call) {
+  KONSUL_ASSIGN_OR_RETURN(const std::string space, SpaceOf(call));
+  const std::string peer = absl::AsciiStrToLower(PeerOf(call));
+  KONSUL_RETURN_IF_ERROR(ValidateName(peer));
+  return mesh::ReadChainOf(call, mesh::Name(call.rest, space, peer).Key());
+}
+
 }  // namespace
+
+bool WatchRouting(const Call& call, state::WatchSet& watches) {
+  if (call.caller.filter() != nullptr && !ReadsImports(*call.caller.filter())) return false;
+  watches.Key(kImports, kDirectoryKey);
+  return true;
+}
+
+absl::StatusOr<std::optional<mesh::Entry>> FindRouting(const state::ReadTxn& txn,
+                                                       absl::string_view kind,
+                                                       const mesh::Name& name, Index& index) {
+  KONSUL_ASSIGN_OR_RETURN(const Index restored, state::LastRemoval(txn, kImports));
+  const uint64_t directory = NumberAt(txn, kDirectoryKey);
+  index = std::max(index, directory > 0 ? Index(directory) : restored);
+  KONSUL_ASSIGN_OR_RETURN(
+      auto item, state::FindRow<Item>(txn, PrefixOf(name.peer, kind, name.space, name.name)));
+  if (!item) return std::nullopt;
+  return mesh::Entry{item->type, name.Key(), std::move(item->entry)};
+}
 
 bool ReadsImports(const policy::Authorizer& rights) {
   const auto reads_all = [&](api::Resource resource) {
@@ -223,6 +249,7 @@ api::Endpoints ImportedEndpoints() {
            api::Uses::kNothing),
       read("/v1/catalog/service/{service}", "catalogService", &Instances<ServiceNode, kInstances>),
       read("/v1/catalog/connect/{service}", "catalogConnect", &Instances<ServiceNode, kProxies>),
+      read("/v1/discovery-chain/{service}", "discoveryChain", &Chain),
       read("/v1/catalog/services", "catalogServices", &Services, api::Uses::kNothing),
       read("/v1/catalog/node-services/{node}", "catalogNodeServices", &NodeServices,
            api::Uses::kNothing)};

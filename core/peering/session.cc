@@ -22,7 +22,13 @@ constexpr Duration kContactInterval = 10s;  // between commits that only record 
 constexpr Duration kPagePause = 10ms;       // bounds the writes that a peer can cause
 constexpr Duration kRetrySkipped = 5min;
 constexpr size_t kPageBytesMax = 2 * kItemBytesMax, kErrorBytesMax = 256;
-constexpr char kOpen[] = "open", kEnded[] = "ended";
+// Version 1.0 takes any other text than kEnded for kOpen.
+constexpr char kOpen[] = "open", kOpenForRouting[] = "open routing", kEnded[] = "ended";
+
+// Servers of a lower level cannot store it.
+bool TakesRouting(api::Node& node) {
+  return state::LevelOf(*node.store.Read()) >= state::kLevelShares;
+}
 
 // A root that proxies cannot load would make them reject their whole listener.
 absl::Status CheckRoots(env::Pki* pki, const Item& item) {
@@ -38,9 +44,14 @@ absl::Status CheckRoots(env::Pki* pki, const Item& item) {
 
 class Session {
  public:
+  // The directions in which routing flows.
+  struct Routing {
+    bool imported = false, exported = false;
+  };
+
   // `peering` has the session's ID.
-  Session(api::Node& node, const Peering& peering, Channel& channel)
-      : node_(node), peering_(peering), channel_(channel) {}
+  Session(api::Node& node, const Peering& peering, Channel& channel, Routing routing)
+      : node_(node), peering_(peering), channel_(channel), routing_(routing) {}
 
   absl::Status Run() {
     KONSUL_RETURN_IF_ERROR(CatchUp(node_));
@@ -72,7 +83,7 @@ class Session {
  private:
   absl::Status ReadInventory() {
     const api::FrozenTables tables(node_.long_reads, node_.store);
-    for (const char* type : kTypes) {
+    for (const absl::string_view type : kTypes) {
       KONSUL_RETURN_IF_ERROR(
           state::ScanRows<Item>(tables, PrefixOf(peering_.name, type), [&](const Item& item) {
             inventory_.Add(item, record::Encode(item).size());
@@ -85,6 +96,8 @@ class Session {
   absl::Status CheckCurrent() const {
     KONSUL_ASSIGN_OR_RETURN(const auto now,
                             state::FindRow<Peering>(*node_.store.Read(), peering_.name));
+    if (TakesRouting(node_) != routing_.imported)
+      return absl::AbortedError("reconnecting at a new feature level");
     if (now && now->session == peering_.session && node_.blocking.watches().replaced() == replaced_)
       return absl::OkStatus();
     return absl::AbortedError("the peering was changed or restored");
@@ -112,7 +125,7 @@ class Session {
       digests.insert(GetFixed64(&held[at]));
       KONSUL_RETURN_IF_ERROR(node_.long_reads.Work(0));
     }
-    Exporter exporter(node_, peering_, std::move(digests),
+    Exporter exporter(node_, peering_, std::move(digests), routing_.exported,
                       [this](const std::string& page) { return Send(page); });
     for (uint64_t seen = 0;;) {
       const Instant begin = env_.clock.Now();
@@ -126,8 +139,9 @@ class Session {
   }
 
   absl::Status Receive() {
-    const auto check = [pki = node_.Get<api::Mesh>().options.pki](const Item& item) {
-      return CheckRoots(pki, item);
+    const auto check = [this](const Item& item) {
+      if (item.is_entry() && !routing_.imported) return absl::InvalidArgumentError("invalid type");
+      return CheckRoots(node_.Get<api::Mesh>().options.pki, item);
     };
     for (Instant due = Instant::Past(); env_.clock.Now() < retry_;) {
       KONSUL_RETURN_IF_ERROR(env_.Sleep(kPagePause));
@@ -168,6 +182,7 @@ class Session {
   const env::Env& env_ = node_.env;
   const Peering& peering_;
   Channel& channel_;
+  const Routing routing_;
   fiber::Mutex sending_{env_.scheduler};
   Inventory inventory_;
   uint64_t replaced_ = 0;
@@ -247,7 +262,9 @@ void Inventory::Flush(Import& import) {
 
 absl::Status RunSession(api::Node& node, const Peering& peering, Channel& channel) {
   const Instant deadline = node.env.After(kSilenceMax);
-  KONSUL_RETURN_IF_ERROR(channel.Send(peering.ended() ? kEnded : kOpen, deadline));
+  const bool takes_routing = TakesRouting(node);
+  const char* const open = takes_routing ? kOpenForRouting : kOpen;
+  KONSUL_RETURN_IF_ERROR(channel.Send(peering.ended() ? kEnded : open, deadline));
   KONSUL_ASSIGN_OR_RETURN(const std::string theirs, channel.Receive(kErrorBytesMax, deadline));
   if (peering.ended() || theirs == kEnded)
     return Terminate(node, peering, channel, theirs == kEnded);
@@ -262,7 +279,8 @@ absl::Status RunSession(api::Node& node, const Peering& peering, Channel& channe
     return absl::OkStatus();
   }));
   node.env.logger.Info("peering", "connected to a peer", {{"peer", own.name}});
-  const absl::Status end = Session(node, own, channel).Run();
+  const absl::Status end =
+      Session(node, own, channel, {takes_routing, theirs == kOpenForRouting}).Run();
   MarkFailing(node, own, end.message());
   return end;
 }

@@ -218,7 +218,7 @@ Answer Execute(Call& call) {
   if (targets.empty()) return Run(call, std::move(resolved), 0, std::make_shared<bool>());
   const PreparedQuery query = resolved.query;
   KONSUL_ASSIGN_OR_RETURN(Result result, RunWhole(call, std::move(resolved), 0));
-  if (result.found) return std::move(result.response);
+  if (result.found && !IsLostPeer(call.node, query.service.peer)) return std::move(result.response);
   return FailOver(call, query, targets, std::move(result.response),
                   [&](PreparedQuery other, uint64_t failovers) {
                     return RunGiven(call, std::move(other), failovers);

@@ -7,6 +7,7 @@
 #include "core/api/reply.h"
 #include "core/client/protocol.h"
 #include "core/http/uri.h"
+#include "core/peering/imports.h"
 #include "core/record/codec.h"
 
 namespace konsul::query {
@@ -16,6 +17,10 @@ namespace {
 constexpr Duration kTargetTimeout = 2s;
 
 }  // namespace
+
+bool IsLostPeer(const api::Node& node, const std::string& peer) {
+  return !peer.empty() && peering::IsLost(*node.root.store.Read(), peer, node.env.clock.WallNow());
+}
 
 std::vector<Attempt> TargetsOf(const ServiceQuery& query, const api::Node& node) {
   const Failover& failover = query.failover;
@@ -41,6 +46,11 @@ std::vector<Attempt> TargetsOf(const ServiceQuery& query, const api::Node& node)
           {"", target.service.empty() ? query.service : target.service, false, target.peer});
     }
   }
+  // The instances of a lost peer may all be gone, so they are used only if nothing else is found.
+  const auto is_reachable = [&](const Attempt& each) { return !IsLostPeer(node, each.peer); };
+  if (IsLostPeer(node, query.peer))
+    targets.insert(targets.begin(), {"", query.service, false, query.peer});
+  std::ranges::stable_partition(targets, is_reachable);
   if (failover.critical_as_last_resort) targets.push_back({"", query.service, true, query.peer});
   return targets;
 }

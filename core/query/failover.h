@@ -29,6 +29,9 @@ struct Attempt {
   friend bool operator==(const Attempt&, const Attempt&) = default;
 };
 
+// Whether `peer` names a peering that has been without a connection for a while. Never suspends.
+bool IsLostPeer(const api::Node& node, const std::string& peer);
+
 // What to try, in order, without unknown datacenters. Never suspends.
 std::vector<Attempt> TargetsOf(const ServiceQuery& query, const api::Node& node);
 

@@ -2189,6 +2189,7 @@ paths:
       parameters:
         - {name: upstream, in: query, description: The name of an upstream service; may be repeated., schema: {type: string}, example: db}
         - {name: inferred, in: query, description: 'For the upstreams of a transparent proxy: all overrides, and no default protocol.', schema: {type: boolean}, example: true}
+        - {name: extensions, in: query, description: 'The caller runs `EnvoyExtensions`. Otherwise, those that restrict access become a JWT requirement that no token meets.', schema: {type: string}, example: ''}
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
         - $ref: '#/components/parameters/stale'
@@ -2223,6 +2224,7 @@ paths:
       summary: Read a service's compiled discovery chain.
       x-permission: service:read
       parameters:
+        - $ref: '#/components/parameters/peer'
         - {name: compile-dc, in: query, description: Compile for an upstream in this datacenter., schema: {type: string}, example: dc2}
         - {name: override-protocol, in: query, description: The upstream's protocol., schema: {type: string}, example: tcp}
         - {name: override-connect-timeout, in: query, description: The upstream's connect timeout., schema: {type: string}, example: 2s}
@@ -5518,9 +5520,10 @@ paths:
                 PeerName: {type: string}
                 Meta: {type: object, additionalProperties: {type: string}}
                 ServerExternalAddresses: {type: array, items: {type: string}}
+                TTL: {type: string, description: 'How long the token can be used: 168h by default, and at most 8760h.'}
       responses:
         '200':
-          description: The token, which can be used once.
+          description: The token, which can be used once. The header `Konsul-Warning` is set if the server port does not verify its clients.
           content:
             application/json:
               schema:
@@ -5708,6 +5711,7 @@ paths:
                     TrustDomain: {type: string}
                     Datacenter: {type: string}
                     RootPEMs: {type: array, items: {type: string}}
+                    Disconnected: {type: boolean, description: The health of its imports is not known.}
                     Imported:
                       type: array
                       items:
@@ -5717,6 +5721,7 @@ paths:
                           Namespace: {type: string}
                           Protocol: {type: string}
                           InMesh: {type: boolean}
+                          Routed: {type: boolean, description: 'The peer has a router, splitter or resolver for it.'}
               examples: {meshPeers: {value: []}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
@@ -5944,7 +5949,7 @@ paths:
           content:
             application/json:
               schema: {type: array, items: {$ref: '#/components/schemas/AlertRule'}}
-              examples: {alertRuleList: {value: [{"Name":"anomaly","Type":"anomaly","Service":"","Threshold":1,"For":"0s","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"certificate-expiring","Type":"certificate-expiry","Service":"","Threshold":7,"For":"1m","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"destination-failing","Type":"destination","Service":"","Threshold":3,"For":"0s","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"multiple-primaries","Type":"multiple-primaries","Service":"","Threshold":2,"For":"30s","Severity":"critical","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"no-primary","Type":"no-primary","Service":"","Threshold":1,"For":"1m","Severity":"critical","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"remediation","Type":"remediation","Service":"","Threshold":1,"For":"0s","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"replica-lag","Type":"replica-lag","Service":"","Threshold":1,"For":"1m","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"replication-lag","Type":"replication-lag","Service":"","Threshold":60,"For":"1m","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"server-down","Type":"healthy-percent","Service":"consul","Threshold":100,"For":"2m","Severity":"critical","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"service-down","Type":"healthy-instances","Service":"","Threshold":1,"For":"30s","Severity":"critical","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"service-flapping","Type":"flapping","Service":"","Threshold":5,"For":"30s","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"service-vanished","Type":"vanished","Service":"","Threshold":60,"For":"2m","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"stale-results","Type":"stale-results","Service":"","Threshold":1,"For":"1m","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"web-capacity","Type":"healthy-instances","Service":"web","Threshold":2,"For":"30s","Severity":"critical","Description":"","Disabled":false,"CreateIndex":50,"ModifyIndex":50}]}}
+              examples: {alertRuleList: {value: [{"Name":"anomaly","Type":"anomaly","Service":"","Threshold":1,"For":"0s","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"certificate-expiring","Type":"certificate-expiry","Service":"","Threshold":7,"For":"1m","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"destination-failing","Type":"destination","Service":"","Threshold":3,"For":"0s","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"multiple-primaries","Type":"multiple-primaries","Service":"","Threshold":2,"For":"30s","Severity":"critical","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"no-primary","Type":"no-primary","Service":"","Threshold":1,"For":"1m","Severity":"critical","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"proxy-rejection","Type":"proxy-rejection","Service":"","Threshold":1,"For":"10s","Severity":"critical","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"remediation","Type":"remediation","Service":"","Threshold":1,"For":"0s","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"replica-lag","Type":"replica-lag","Service":"","Threshold":1,"For":"1m","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"replication-lag","Type":"replication-lag","Service":"","Threshold":60,"For":"1m","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"server-down","Type":"healthy-percent","Service":"consul","Threshold":100,"For":"2m","Severity":"critical","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"service-down","Type":"healthy-instances","Service":"","Threshold":1,"For":"30s","Severity":"critical","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"service-flapping","Type":"flapping","Service":"","Threshold":5,"For":"30s","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"service-vanished","Type":"vanished","Service":"","Threshold":60,"For":"2m","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"stale-results","Type":"stale-results","Service":"","Threshold":1,"For":"1m","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"web-capacity","Type":"healthy-instances","Service":"web","Threshold":2,"For":"30s","Severity":"critical","Description":"","Disabled":false,"CreateIndex":50,"ModifyIndex":50}]}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
         default: {$ref: '#/components/responses/Error'}
@@ -7111,7 +7116,7 @@ paths:
             examples: {configWrite: {value: {"Kind":"service-defaults","Name":"billing","Protocol":"http"}}, resolver: {value: {"Kind":"service-resolver","Name":"ledger"}}}
       responses:
         '200':
-          description: Whether the entry is stored; false if `cas` does not match.
+          description: Whether the entry is stored; false if `cas` does not match. Each `Konsul-Warning` header names a part that has no effect.
           content:
             application/json:
               schema: {type: boolean}
@@ -10295,6 +10300,7 @@ components:
         PeerID: {type: string}
         PeerServerAddresses: {type: array, items: {type: string}}
         PeerCAPems: {type: array, items: {type: string}}
+        TokenExpirationTime: {type: string, description: Of the unused token.}
         StreamStatus:
           type: object
           properties:

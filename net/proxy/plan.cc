@@ -209,6 +209,7 @@ void AddUpstreams(const proxycfg::Snapshot& snapshot, Plan& plan) {
             .IsTrue();
   }
   for (const proxycfg::Upstream& upstream : snapshot.upstreams) {
+    if (upstream.id.starts_with("ext-authz:")) continue;
     const JsonView definition(*upstream.definition);
     const env::Endpoint address = AddressOf(definition.Object(), "LocalBind");
     const json::object& limits = definition["Config"]["limits"].Object();
@@ -254,11 +255,16 @@ void AddRules(const proxycfg::Snapshot& snapshot, Plan& plan) {
   plan.rules.intentions = snapshot.intentions.at(plan.service);
   plan.rules.default_allow =
       snapshot.default_allow && !mesh::DeniesUnmatched(JsonView(*plan.rules.intentions));
-  plan.rules.needs_jwt = !config["JWT"].IsEmpty();
+  if (config["ExtensionsRestrict"]) plan.rules.needs_envoy = "EnvoyExtensions";
+  if (!config["JWT"].IsEmpty()) plan.rules.needs_envoy = "JWT requirements";
   plan.rules.permissive =
       JsonView(*snapshot.service)["Proxy"]["MutualTLSMode"].Text() == "permissive";
-  if (plan.rules.needs_jwt)
-    plan.warnings.emplace_back("JWT requirements need Envoy; all mesh connections are denied");
+  if (!plan.rules.needs_envoy.empty()) {
+    plan.warnings.push_back(plan.rules.needs_envoy +
+                            " need Envoy; all mesh connections are denied");
+  } else if (config["EnvoyExtensions"]) {
+    plan.warnings.emplace_back("EnvoyExtensions need Envoy, and do not run");
+  }
   if (!config["RateLimits"].IsEmpty())
     plan.warnings.emplace_back("RateLimits need Envoy, and are not enforced");
   for (const JsonView intention : JsonView(*plan.rules.intentions).List()) {
@@ -304,7 +310,7 @@ absl::StatusOr<std::string> Plan::Authorize(absl::string_view client) const {
   };
   if (!name.peer.empty() && !rules.exported_to.contains(name.peer))
     return denied(": the service is not exported to this peer");
-  if (rules.needs_jwt) return denied(": JWT requirements need Envoy");
+  if (!rules.needs_envoy.empty()) return denied(": ", rules.needs_envoy, " need Envoy");
   for (const json::value& each : rules.intentions->get_array()) {
     const JsonView intention(each);
     const mesh::Name source = mesh::Name::OfSource(intention);

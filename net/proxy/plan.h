@@ -73,7 +73,8 @@ struct Plan {
   struct Rules {
     proxycfg::Json intentions;
     std::set<std::string> exported_to;
-    bool default_allow = false, needs_jwt = false, permissive = false;
+    bool default_allow = false, permissive = false;
+    std::string needs_envoy;  // the rules that this proxy cannot enforce, and so it denies all
     friend bool operator==(const Rules&, const Rules&) = default;
   } rules;
   // Of a transparent proxy, by the bytes of an IP address and a port, or 0 for any.

@@ -72,7 +72,11 @@ absl::StatusOr<Mutual::Connection> Handshake(fiber::Scheduler& scheduler, Sessio
       return absl::UnavailableError(absl::StrCat("the peer's certificate is not valid: ",
                                                  X509_verify_cert_error_string(result)));
     }
-    if (absl::IsUnavailable(status) && !stream->has_received()) {
+    // A liveness probe sends nothing but an alert, to see whether this process reacts.
+    constexpr uint64_t kAlertBytes = 7;
+    const bool is_probe =
+        SSL_is_server(ssl) && BIO_number_written(SSL_get_rbio(ssl)) == kAlertBytes;
+    if (is_probe || (absl::IsUnavailable(status) && !stream->has_received())) {
       return absl::AbortedError("the peer closed the connection before the TLS handshake");
     }
     return Annotate(status, "TLS handshake");

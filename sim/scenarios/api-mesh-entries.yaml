@@ -94,9 +94,7 @@ spec:
     for x "$(times 129 | k)": "v" | "k": "$(times 513 | v)"
       bad "Meta": {$(x)} | maximum length
     end
-    for x "Required": true | "Name": "builtin/ext-authz"
-      bad "EnvoyExtensions": {$(x)} | run no extensions
-    end
+    bad "EnvoyExtensions": {"Name": "builtin/wasm", "Required": true} | cannot be Required
     var passive "PassiveHealthCheck": {"MaxEjectionPercent": 101}
     bad "UpstreamConfig": {"Defaults": {"Name": "a"}} | must be empty
     bad "UpstreamConfig": {"Defaults": {$(passive)}} | percentage

@@ -3,111 +3,22 @@
 import base64
 import collections
 import functools
-import hmac
 import http.client
 import http.server
-import json
 import pathlib
 import socket
 import ssl
-import subprocess
 import threading
-import time
 import unittest
 
-from envoy_support import PORTS, EnvoyTest
+from gateway_support import HTTP, KEY, TCP, TLS, ApiGatewayTest, bearer, key_set, requires, rule
 
 # isort: split
-from envoy_mesh import PROXY_PORT, fetch
+from envoy_mesh import fetch
 from harness import HttpError, wait_until
 
-KEY = b"0123456789abcdef0123456789abcdef"
-HTTP, TLS, TCP = 18200, 18201, 18202
 
-
-def encode(data):
-    return base64.urlsafe_b64encode(data).rstrip(b"=").decode()
-
-
-def bearer(key=KEY, **claims):
-    parts = ({"alg": "HS256"}, {"iss": "idp", "aud": "shop", "exp": int(time.time()) + 600, **claims})
-    text = ".".join(encode(json.dumps(each).encode()) for each in parts)
-    return f"Bearer {text}.{encode(hmac.digest(key, text.encode(), 'sha256'))}"
-
-
-def key_set(key):
-    return json.dumps({"keys": [{"kty": "oct", "alg": "HS256", "k": encode(key)}]})
-
-
-def requires(provider="idp", **claims):
-    return {
-        "Providers": [
-            {
-                "Name": provider,
-                "VerifyClaims": [{"Path": [name], "Value": value} for name, value in claims.items()],
-            }
-        ]
-    }
-
-
-def rule(path, *services, how="prefix", **filters):
-    return {
-        "Matches": [{"Path": {"Match": how, "Value": path}}],
-        "Filters": filters,
-        "Services": [{"Name": each} if isinstance(each, str) else each for each in services],
-    }
-
-
-class ApiGateway(EnvoyTest):
-    def setUp(self):
-        super().setUp()
-        self.one = self.mesh(self.datacenter("dc1", ports=PORTS))
-        self.one.write("proxy-defaults", "global", Config={"protocol": "http"})
-        self.one.write(
-            "jwt-provider",
-            "idp",
-            Issuer="idp",
-            Audiences=["shop"],
-            Forwarding={"HeaderName": "claims"},
-            JSONWebKeySet={"Local": {"JWKS": base64.b64encode(key_set(KEY).encode()).decode()}},
-        )
-
-    def gateway(self, *listeners):
-        self.one.write("api-gateway", "edge", Listeners=listeners, Defaults={"MaxConnections": 77})
-        host = self.one.host("edge")
-        self.edge = self.one.envoy(
-            "edge", "-gateway=api", "-service=edge", "-register", f"-address={host}:{PROXY_PORT}"
-        )
-        return functools.partial(fetch, host, HTTP)
-
-    def route(self, name, *rules, **fields):
-        self.one.write("http-route", name, Parents=[{"Name": "edge"}], Rules=rules, **fields)
-
-    def certificate(self, name, *key):
-        path = pathlib.Path(self.directory, f"{name}.pem")
-        key = subprocess.run(
-            [
-                "openssl",
-                "req",
-                "-x509",
-                "-newkey",
-                *(key or ["rsa:2048"]),
-                "-nodes",
-                "-keyout",
-                "-",
-                "-out",
-                path,
-                "-subj",
-                f"/CN={name}",
-                "-addext",
-                f"subjectAltName=DNS:{name}",
-            ],
-            check=True,
-            capture_output=True,
-            text=True,
-        )
-        return {"Certificate": path.read_text(), "PrivateKey": key.stdout}
-
+class ApiGateway(ApiGatewayTest):
     def test_splits_and_rewrites(self):
         for name in ("old", "new"):
             self.service(self.one, name)
@@ -128,9 +39,7 @@ class ApiGateway(EnvoyTest):
                 URLRewrite={"Path": "/"},
                 Headers=[{"Add": {"via-route": "caf%C3%A9 100%"}, "Remove": ["secret"]}],
             ),
-            rule(
-                "/v1/cart", {"Name": "new", "Weight": 1}, "old", how="exact", URLRewrite={"Path": "basket"}
-            ),
+            rule("/v1/cart", {"Name": "new", "Weight": 1}, "old", how="exact", URLRewrite={"Path": "basket"}),
             rule("/flaky", "old", RetryFilter={"NumRetries": 3, "RetryOnStatusCodes": [503]}),
             rule("/ha.*", "old", how="regex", TimeoutFilter={"RequestTimeout": "100ms"}),
             {
@@ -173,6 +82,28 @@ class ApiGateway(EnvoyTest):
         self.gets(403, get)
         self.one.agent.call("DELETE", "/v1/config/http-route/all")
         self.gets(404, get)
+
+    def test_segments_redirects_and_fixed_responses(self):
+        self.service(self.one, "old")
+        get = self.gateway({"Port": HTTP, "Protocol": "http"})
+        self.route("moved", rule("/", Respond={"Status": 301, "Scheme": "https", "Hostname": "new.example"}))
+        whole = rule("/v1/", "old", URLRewrite={"Path": "/one", "WholePath": True, "Hostname": "inner"})
+        whole["Matches"][0]["Path"]["Segments"] = True
+        self.route(
+            "all",
+            whole,
+            rule("/gone", Respond={"Status": 410}),
+            rule(
+                "/docs", Respond={"Status": 308, "Hostname": "docs.example"}, URLRewrite={"Path": "/manual"}
+            ),
+        )
+        self.assertEqual(self.reaches("old", lambda: get("/v1"))["path"], "/one")
+        body = get("/v1/x?y").json()
+        self.assertEqual((body["path"], body["headers"]["host"]), ("/one?y", "inner"))
+        self.assertEqual(
+            [(each.status, each.headers.get("location")) for each in map(get, ("/v10", "/gone", "/docs/a"))],
+            [(301, "https://new.example/v10"), (410, None), (308, f"http://docs.example:{HTTP}/manual/a")],
+        )
 
     def test_certificates(self):
         self.service(self.one, "web")

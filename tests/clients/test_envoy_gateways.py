@@ -68,6 +68,16 @@ class Gateways(EnvoyTest):
         web = self.service(mesh, "web", upstreams=("till",))
         self.reaches("till-2", lambda: web.upstream(one="x" * 35000, two="x" * 35000))
         self.assertEqual({web.upstream().json()["name"] for _ in range(6)}, {"till-2"})
+        # The gateway enforces the access rules among the service's extensions.
+        script = "function envoy_on_request(h) h:respond({[':status'] = '401'}, 'no') end"
+        refuse = {"Name": "builtin/lua", "Required": True}
+        refuse["Arguments"] = {"Listener": "inbound", "Script": script}
+        mesh.write("service-defaults", "till", EnvoyExtensions=[refuse])
+        self.gets(401, web.upstream)
+        judge = {"Config": {"HttpService": {"Target": {"Service": {"Name": "judge"}}}}}
+        ask = {"Name": "builtin/ext-authz", "Arguments": judge}
+        mesh.write("service-defaults", "till", EnvoyExtensions=[ask])
+        self.gets(403, web.upstream)
 
     def test_ingress_and_terminating(self) -> None:
         """Also xDS over TLS. The ingress gateway is the client of the terminating one."""

@@ -1,11 +1,15 @@
 """The real Envoy between two peered clusters that have the same datacenter name."""
 
+import functools
+import http.client
+import re
+import socket
 import unittest
 
 from envoy_support import PORTS, EnvoyTest
 
 # isort: split
-from envoy_mesh import PROXY_PORT
+from envoy_mesh import PROXY_PORT, UPSTREAM_PORT
 from federated import acls
 from harness import wait_until
 
@@ -60,6 +64,15 @@ class Peers(EnvoyTest):
         east.agent.put("/v1/agent/service/maintenance/near-sidecar-proxy?enable=false")
         self.reaches("near", web.upstream)
 
+    def test_the_mode_local_dials_a_peer_without_gateways(self):
+        east, west = self.east, self.west
+        east.envoy("mesh", "-gateway=mesh", "-register", f"-address={east.host('mesh')}:{PROXY_PORT}")
+        east.write("proxy-defaults", "global", MeshGateway={"Mode": "local"})
+        west.intentions("db", {"Name": "web", "Peer": "east", "Action": "allow"})
+        self.export("db")
+        self.service(west, "db")
+        self.reaches("db", self.web({"DestinationName": "db", "DestinationPeer": "west"}).upstream)
+
     def test_http_in_a_namespace_of_the_peer(self):
         east, west = self.east, self.west
         west.agent.put("/v1/namespace", {"Name": "pay"})
@@ -94,6 +107,106 @@ class Peers(EnvoyTest):
         self.export()
         wait_until("a refusal", lambda: web.upstream().status in (403, 503))
         self.reaches("api", local.upstream)
+
+    def test_calls_obey_the_exporters_routing(self):
+        east, west = self.east, self.west
+        west.write("proxy-defaults", "global", Config={"protocol": "http"})
+        subsets = {each: {"Filter": f"Service.Meta.version == {each}"} for each in ("v1", "v2")}
+        west.write("service-resolver", "blue", Subsets=subsets, DefaultSubset="v1")
+        west.write("service-resolver", "admin", Failover={"*": {"Service": "blue", "ServiceSubset": "v2"}})
+        west.write("service-splitter", "api", Splits=[{"Weight": 100, "Service": "blue"}])
+        admin = {"Service": "admin", "PrefixRewrite": "/x", "RequestHeaders": {"Set": {"via": "west"}}}
+        west.write(
+            "service-router",
+            "api",
+            Routes=[{"Match": {"HTTP": {"PathPrefix": "/admin"}}, "Destination": admin}],
+        )
+        west.intentions("*", {"Name": "web", "Peer": "east", "Action": "allow"})
+        for version in subsets:
+            self.service(west, "blue", version, Meta={"version": version})
+        self.service(west, "admin")
+        self.export("api")
+        east.write("service-defaults", "alias", Protocol="http")
+        east.write("service-resolver", "alias", Redirect={"Service": "api", "Peer": "west"})
+        web = self.web({"DestinationName": "api", "DestinationPeer": "west"}, "alias")
+
+        def obeys(default, routed):
+            for number in 0, 1:
+                self.reaches(default, functools.partial(web.upstream, number))
+                self.assertEqual({web.upstream(number).json()["name"] for _ in range(10)}, {default})
+                seen = self.reaches(routed, functools.partial(web.upstream, number, "/admin"))
+                self.assertEqual((seen["path"], seen["headers"]["via"]), ("/x", "west"))
+
+        obeys("v1", "admin")
+        self.assertEqual(east.agent.get("/v1/catalog/services?peer=west"), {})
+        gateway = west.envoy(
+            "mesh", "-gateway=mesh", "-register", f"-address={west.host('mesh')}:{PROXY_PORT}"
+        )
+        wait_until(
+            "traffic through the gateway",
+            lambda: web.upstream() and gateway.stats("^cluster.v1.blue.*upstream_cx_total"),
+        )
+        west.write(
+            "service-splitter", "api", Splits=[{"Weight": 100, "Service": "blue", "ServiceSubset": "v2"}]
+        )
+        west.agent.put("/v1/agent/service/maintenance/admin-sidecar-proxy?enable=true")
+        obeys("v2", "v2")
+        # The caller never hears that these services are no longer reached.
+        east.agent.kill()
+        self.export("other")
+        wait_until("a refusal", lambda: web.upstream().status in (403, 503))
+
+    def test_calls_fail_over_past_a_lost_peer(self):
+        east, west = self.east, self.west
+        targets = [{"Peer": "west"}, {"Service": "backup"}]
+        east.write("service-resolver", "db", Failover={"*": {"Targets": targets}})
+        east.intentions("backup", web="allow")
+        west.intentions("db", {"Name": "web", "Peer": "east", "Action": "allow"})
+        self.export("db")
+        far = self.service(west, "db", "far")
+        self.service(east, "backup")
+        web = self.web("db")
+        east.agent.call(
+            "POST",
+            "/v1/query",
+            {"Name": "db", "Service": {"Service": "db", "Failover": {"Targets": targets}}},
+        )
+        self.reaches("far", web.upstream)
+
+        def probed(status):
+            return re.search(f"failover-target~1.*health_flags::{status}", web.admin("/clusters"))
+
+        # Without its servers, the peer's instances are still the right ones.
+        west.agent.kill()
+        wait_until("a probe", lambda: web.stats("health_check.success"))
+        self.assertEqual(web.upstream().json()["name"], "far")
+        wait_until("the query", lambda: east.agent.get("/v1/query/db/execute")["Service"] == "backup")
+        far.process.kill()
+        west.proxies.remove(far)
+        wait_until("a failed probe", lambda: probed("/failed_active_hc"))
+        self.assertEqual({web.upstream().json()["name"] for _ in range(20)}, {"backup"})
+
+    def test_a_deletion_closes_open_connections(self):
+        self.west.intentions("db", {"Name": "web", "Peer": "east", "Action": "allow"})
+        self.export("db")
+        self.service(self.west, "db")
+        web = self.web({"DestinationName": "db", "DestinationPeer": "west"})
+        self.reaches("db", web.upstream)
+        idle = self.stack.enter_context(socket.create_connection((web.host, UPSTREAM_PORT), 60))
+        idle.sendall(b"GET /hang HTTP/1.1\r\n\r\n")
+        busy = http.client.HTTPConnection(web.host, UPSTREAM_PORT, timeout=10)
+        self.stack.callback(busy.close)
+
+        def call():
+            busy.request("GET", "/")
+            return busy.getresponse().read()
+
+        call()
+        self.east.agent.kill()  # so the former peer keeps its side open
+        self.west.agent.call("DELETE", "/v1/peering/east")
+        self.gets(None, web.upstream)
+        self.assertRaises(ConnectionError, call)
+        self.assertEqual(idle.recv(1), b"")
 
 
 if __name__ == "__main__":

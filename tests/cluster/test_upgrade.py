@@ -248,6 +248,34 @@ class Upgrade(ClusterTest):
             self.assertIn(refusals[self.earlier_level], earlier_ctl("restore", old).stderr)
             self.assertIsNone(old.get("large/0"))
 
+    def test_a_peer_gets_routing_once_it_is_upgraded(self):
+        old, = self.earlier([self.single(start=False)])
+        self.start_single(old)
+        if self.earlier_level < LEVEL_1_0:
+            self.assertNotEqual(Client(old).status("GET", "/v1/peerings"), 200)
+            return
+        new = self.single()
+        self.wait_for_level([old], self.earlier_level)
+        self.wait_for_level([new], self.present_level)
+        sides = Client(old), Client(new)
+        token = sides[1].call("POST", "/v1/peering/token", {"PeerName": "other"})
+        sides[0].call("POST", "/v1/peering/establish", {"PeerName": "other", **token})
+        for side in sides:
+            side.put("/v1/config", {"Kind": "service-resolver", "Name": "api",
+                                    "Redirect": {"Service": "blue"}})
+            side.put("/v1/config", {"Kind": "exported-services", "Name": "default",
+                                    "Services": [{"Name": "api", "Consumers": [{"Peer": "other"}]}]})
+
+        def imports(routed):
+            for side in sides:
+                wait_until("the import", lambda side=side: [routed] == [
+                    each.get("Routed", False) for peer in side.get("/v1/mesh/peers")
+                    for each in peer["Imported"]])
+                self.assertNotIn("skipped", side.get("/v1/peering/other").get("Error", ""))
+        imports(False)
+        self.replace(old)
+        imports(True)
+
     def refuse_each_other(self, cluster):
         """The first versions had no agents, and another protocol: that is told, and does no harm."""
         self.replace(cluster[0])

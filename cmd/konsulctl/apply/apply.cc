@@ -263,6 +263,8 @@ class Session {
     staged = staged && desired_.rollout && !parsed_.GetBool("skip-rollout");
     const absl::Status status =
         Apply(*cluster_, host_, owner_, plan_, staged ? &*desired_.rollout : nullptr, rolled_back);
+    for (const std::string& each : std::exchange(api_.options().observed->warnings, {}))
+      Log("Warning: " + each);
     if (status.ok() || staged) return status;
     return {
         status.code(),

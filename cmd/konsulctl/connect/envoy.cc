@@ -188,10 +188,12 @@ absl::Status Exec(const flags::Parsed& parsed, const std::string& bootstrap) {
   }
   // Otherwise two Envoys on one machine would need different base IDs.
   if (!hot_restart) words.emplace_back("--disable-hot-restart");
-  // Otherwise open HTTP connections would keep an outdated JWT provider for minutes.
-  if (absl::c_none_of(words,
-                      [](const std::string& word) { return word.starts_with("--drain-strategy"); }))
-    words.insert(words.end(), {"--drain-strategy", "immediate"});
+  // Otherwise open connections would keep outdated access rules for ten minutes.
+  for (const auto& [option, value] :
+       {std::pair("--drain-strategy", "immediate"), {"--drain-time-s", "30"}}) {
+    if (absl::c_none_of(words, [&](const std::string& word) { return word.starts_with(option); }))
+      words.insert(words.end(), {option, value});
+  }
   std::vector<char*> arguments;
   arguments.reserve(words.size() + 1);
   for (std::string& word : words) arguments.push_back(word.data());

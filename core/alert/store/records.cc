@@ -28,6 +28,7 @@ constexpr struct {
                   {"replica-lag", "replicas", 1, 1, 1000},
                   {"anomaly", "(2: only critical ones)", 1, 1, 2},
                   {"remediation", "(2: only failures and approvals)", 1, 1, 2},
+                  {"proxy-rejection", "(2: only if traffic is denied)", 1, 1, 2},
                   {"stale-results", "nodes", 1, 1, 1'000'000},
                   {"quota", "percent", 90, 1, 100},
                   {"replication-lag", "seconds", 60, 1, 86'400},
@@ -68,6 +69,7 @@ std::vector<Rule> Rule::BuiltIn(bool in_default) {
   add("replica-lag", Type::kReplicaLag, "1m", "warning");
   add("anomaly", Type::kAnomaly, "0s", "warning");
   add("remediation", Type::kRemediation, "0s", "warning");
+  add("proxy-rejection", Type::kProxyRejection, "10s", "critical");
   if (!in_default) {
     add("quota-nearly-used", Type::kQuota, "1m", "warning");
     return rules;
@@ -83,8 +85,8 @@ std::vector<Rule> Rule::BuiltIn(bool in_default) {
 
 uint64_t Rule::LevelOfType() const {
   const Type known = TypeNamed(type);
-  const bool is_later =
-      known == Type::kNoPrimary || known == Type::kVanished || known == Type::kStale;
+  const bool is_later = known == Type::kNoPrimary || known == Type::kVanished ||
+                        known == Type::kStale || known == Type::kProxyRejection;
   return is_later ? state::kLevelShares : kLevel;
 }
 

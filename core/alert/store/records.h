@@ -35,6 +35,7 @@ enum class Type : uint8_t {
   kReplicaLag,
   kAnomaly,
   kRemediation,
+  kProxyRejection,
   kStale,
   kQuota,
   kReplicationLag,

@@ -12,6 +12,7 @@
 #include "core/mesh/config/chain_parts.h"
 #include "core/mesh/config/place.h"
 #include "core/mesh/config/tenancy.h"
+#include "core/mesh/config/warnings.h"
 #include "core/mesh/defaults/hosts.h"
 #include "core/record/json_view.h"
 
@@ -121,7 +122,8 @@ class Binder {
     KONSUL_ASSIGN_OR_RETURN(const Problem own, OfRoute(route));
     const bool accepted = !own || own.reason == "JWTProvidersNotFound";
     json::array conditions;
-    conditions.push_back(Condition("Accepted", accepted ? Problem() : own, "route is valid"));
+    KONSUL_ASSIGN_OR_RETURN(const Problem partial, OfParts(route));
+    conditions.push_back(Condition("Accepted", accepted ? partial : own, "route is valid"));
     for (const JsonView parent : JsonView(route, "Parents").List()) {
       KONSUL_ASSIGN_OR_RETURN(Problem problem, OfParent(route, parent));
       if (own && !problem) problem = {accepted ? own.reason : "FailedToBind", own.message};
@@ -144,11 +146,10 @@ class Binder {
   absl::StatusOr<Problem> OfListener(JsonView listener, json::array& certificates) {
     for (const JsonView each : listener["TLS"]["Certificates"].List()) {
       const std::string name = each["Name"].Text();
-      KONSUL_ASSIGN_OR_RETURN(const json::object* found, entries_.Find(kInlineCertificate, name));
-      if (found == nullptr) {
-        return Problem{"InvalidCertificateRef",
-                       NameOf(kInlineCertificate, name) + " does not exist"};
-      }
+      const std::string kind = each["Kind"].Text(kInlineCertificate);
+      KONSUL_ASSIGN_OR_RETURN(const json::object* found, entries_.Find(kind, name));
+      if (found == nullptr)
+        return Problem{"InvalidCertificateRef", NameOf(kind, name) + " does not exist"};
       certificates.push_back(*found);
     }
     return OfProviders(listener.Object(), "InvalidJWTProviderRef");
@@ -156,7 +157,11 @@ class Binder {
 
   absl::StatusOr<Problem> OfRoute(const json::object& route) {
     const json::array services = ServicesOf(route);
-    if (services.empty()) return Problem{"NoUpstreamServicesTargeted", "the route has no Services"};
+    const bool responds = absl::c_any_of(JsonView(route, "Rules").List(), [](JsonView rule) {
+      return !!rule["Filters"]["Respond"];
+    });
+    if (services.empty() && !responds)
+      return Problem{"NoUpstreamServicesTargeted", "the route has no Services"};
     const bool http = JsonView(route, "Kind").TextView() == kHttpRoute;
     for (const json::value& each : services) {
       const std::string name = JsonView(each)["Name"].Text();
@@ -174,6 +179,23 @@ class Binder {
                            : " has a router or splitter, so it needs an http-route")};
     }
     return OfProviders(route, "JWTProvidersNotFound");
+  }
+
+  // A part that does not work. The route stays bound, or a less specific one would get its
+  // requests.
+  absl::StatusOr<Problem> OfParts(const json::object& route) {
+    if (std::string warning = HeaderWarningOf(route); !warning.empty())
+      return Problem{"UnsupportedValue", std::move(warning)};
+    for (const json::value& each : ServicesOf(route)) {
+      const std::string name = JsonView(each)["Name"].Text();
+      KONSUL_ASSIGN_OR_RETURN(const json::object* defaults, entries_.Find(kServiceDefaults, name));
+      if (defaults == nullptr || !defaults->contains("Destination")) continue;
+      return Problem{"UnsupportedValue",
+                     absl::StrCat("service ", InQuotes(name),
+                                  " is a Destination, which only transparent proxies reach; "
+                                  "register it in the catalog instead")};
+    }
+    return Problem();
   }
 
   absl::StatusOr<Problem> OfParent(const json::object& route, JsonView parent) {

@@ -17,6 +17,7 @@
 #include "core/base/status.h"
 #include "core/base/time.h"
 #include "core/mesh/config/entry.h"
+#include "core/mesh/config/exported_routing.h"
 #include "core/mesh/config/feature.h"
 #include "core/mesh/config/fields.h"
 #include "core/mesh/config/schema.h"
@@ -113,6 +114,7 @@ class EntryRuntime final : public api::Runtime {
 }  // namespace
 
 void AddRuntimes(api::Runtimes& runtimes) {
+  runtimes.Add<ExportedRouting>();
   runtimes.Add<EntryRuntime>(runtimes.settings().Get<api::MeshOptions>().entries);
 }
 

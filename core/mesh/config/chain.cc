@@ -50,6 +50,9 @@ struct Target {
 
   Name name() const { return Name::FromKey(service); }
   std::string Prefix() const { return subset.empty() ? "" : subset + "."; }
+  std::string NodeName() const {
+    return absl::StrCat(Dotted(service), name().peer.empty() ? "" : ".external.", name().peer);
+  }
   std::string Id() const {
     const std::string peer = name().peer;
     return absl::StrCat(Prefix(), Dotted(service), ".",
@@ -60,9 +63,12 @@ struct Target {
     Target next = *this;
     Name other = Name::FromKey(JsonView(change, "Service").Text(service));
     if (other.name.empty()) other.name = name().name;
+    // A peer's entries lead only to that peer's services, in the datacenter of the peering.
+    const bool of_peer = !name().peer.empty();
+    if (of_peer) other.peer = name().peer;
     if (other.Key() != service) next = {other.Key(), "", datacenter};
     next.subset = JsonView(change, "ServiceSubset").Text(next.subset);
-    next.datacenter = JsonView(change, "Datacenter").Text(next.datacenter);
+    if (!of_peer) next.datacenter = JsonView(change, "Datacenter").Text(next.datacenter);
     return next;
   }
   friend bool operator==(const Target&, const Target&) = default;
@@ -87,6 +93,7 @@ class Compiler {
   Compiler(Entries& entries, const ChainRequest& request) : entries_(entries), request_(request) {}
 
   absl::StatusOr<json::object> Compile() {
+    if (!Name::FromKey(request_.service).peer.empty()) protocol_ = request_.protocol;
     KONSUL_ASSIGN_OR_RETURN(const std::string start, Start());
     if (routes_ && !IsHttp(protocol_)) {
       return Refusal(
@@ -154,6 +161,7 @@ class Compiler {
   absl::StatusOr<const json::object*> FindL7(absl::string_view kind, absl::string_view name) {
     KONSUL_ASSIGN_OR_RETURN(const json::object* entry, Find(kind, name));
     if (entry->empty()) return entry;
+    if (!Name::FromKey(name).peer.empty() && !IsHttp(protocol_)) return &none_;
     if (request_.protocol.empty() || IsHttp(request_.protocol)) {
       routes_ = true;
       return entry;
@@ -174,12 +182,31 @@ class Compiler {
                                 ": set the same Protocol in their service-defaults entries"));
   }
 
+  // The peer's service that local redirects lead to, or else `target`. Callers enter a peer at its
+  // router and splitter, whereas a redirect to a local service skips those.
+  absl::StatusOr<Target> AcrossRedirects(const Target& target) {
+    Target next = target;
+    for (size_t redirects = 0; redirects <= kChainDepthMax; ++redirects) {
+      if (!next.name().peer.empty()) return next;
+      KONSUL_ASSIGN_OR_RETURN(const json::object* resolver, Find(kServiceResolver, next.service));
+      if (!resolver->contains("Redirect")) break;
+      KONSUL_RETURN_IF_ERROR(NoteProtocol(next.service));
+      next = next.With(JsonView(*resolver, "Redirect").Object());
+    }
+    return target;
+  }
+
   absl::StatusOr<std::string> Start() {
-    const Target own = {request_.service, "", request_.datacenter};
+    Target own = {request_.service, "", request_.datacenter};
     KONSUL_ASSIGN_OR_RETURN(const json::object* router, FindL7(kServiceRouter, own.service));
+    KONSUL_ASSIGN_OR_RETURN(const json::object* splitter, FindL7(kServiceSplitter, own.service));
+    if (router->empty() && splitter->empty()) {
+      KONSUL_ASSIGN_OR_RETURN(own, AcrossRedirects(own));
+      KONSUL_ASSIGN_OR_RETURN(router, FindL7(kServiceRouter, own.service));
+    }
     if (router->empty()) return Next(own, "");
     KONSUL_RETURN_IF_ERROR(NoteProtocol(own.service));
-    const std::string name = Dotted(own.service);
+    const std::string name = own.NodeName();
     path_.push_back("router:" + name);
     json::array routes = JsonView(*router, "Routes").Array();
     routes.push_back(json::object{
@@ -206,11 +233,13 @@ class Compiler {
   absl::StatusOr<std::string> Next(const Target& target, const std::string& from) {
     if (!target.subset.empty()) return Resolver(target, from);
     KONSUL_ASSIGN_OR_RETURN(const json::object* splitter, FindL7(kServiceSplitter, target.service));
-    return splitter->empty() ? Resolver(target, from) : Splitter(target, *splitter);
+    if (!splitter->empty()) return Splitter(target, *splitter);
+    KONSUL_ASSIGN_OR_RETURN(const Target far, AcrossRedirects(target));
+    return far == target ? Resolver(target, from) : Next(far, from);
   }
 
   absl::StatusOr<std::string> Splitter(const Target& own, const json::object& splitter) {
-    const std::string name = Dotted(own.service), key = "splitter:" + name;
+    const std::string name = own.NodeName(), key = "splitter:" + name;
     const bool cycle = absl::c_linear_search(path_, key);
     if (nodes_.contains(key)) return key;
     path_.push_back(key);

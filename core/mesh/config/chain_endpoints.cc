@@ -26,6 +26,8 @@
 #include "core/mesh/config/api_gateway.h"
 #include "core/mesh/config/chain.h"
 #include "core/mesh/config/entry_watch.h"
+#include "core/mesh/config/exported_routing.h"
+#include "core/mesh/config/extensions.h"
 #include "core/mesh/config/feature.h"
 #include "core/mesh/config/request.h"
 #include "core/mesh/config/service_config.h"
@@ -148,11 +150,12 @@ absl::StatusOr<Index> FindForeignGateways(const state::ReadTxn& txn, state::Watc
   return index;
 }
 
-api::Answer ReadChain(api::Call& call) {
+}  // namespace
+
+api::Answer ReadChainOf(api::Call& call, const std::string& service) {
   if (call.rest.empty()) return absl::InvalidArgumentError("Missing chain name");
-  KONSUL_RETURN_IF_ERROR(CheckTenancy(call.request));
   KONSUL_ASSIGN_OR_RETURN(ChainRequest request, OverridesOf(call));
-  request.service = KeyIn(call, call.rest);
+  request.service = service;
   request.datacenter = std::string(call.request.Query("compile-dc").value_or(""));
   if (request.datacenter.empty()) request.datacenter = call.node.options.datacenter;
   KONSUL_RETURN_IF_ERROR(ca::EnsureInitialized(call.node.root));
@@ -167,14 +170,44 @@ api::Answer ReadChain(api::Call& call) {
     }
     KONSUL_ASSIGN_OR_RETURN(const Index gateways,
                             FindForeignGateways(*call.node.store.Read(), watches, request));
+    const auto* const imports = call.node.root.Find<ImportedRouting>();
+    const bool follows_peers = imports != nullptr && imports->watch(call, watches);
     const EntryWatch watched(call.node, txn, watches);
     KONSUL_ASSIGN_OR_RETURN(const Index roots, state::LastChange(watched, state::Table::kCaRoots));
     StoredEntries entries(watched);
-    KONSUL_ASSIGN_OR_RETURN(response["Chain"], CompileChain(entries, request));
-    return std::max({roots, gateways, entries.index()});
+    Index imported;
+    KONSUL_ASSIGN_OR_RETURN(response["Chain"],
+                            follows_peers
+                                ? CompileWithPeers(*imports, watched, entries, request, imported)
+                                : CompileChain(entries, request));
+    return std::max({roots, gateways, imported, entries.index()});
   };
   KONSUL_RETURN_IF_ERROR(api::Freeze(call, query).status());
   return Respond(call, std::move(response));
+}
+
+namespace {
+
+api::Answer ReadChain(api::Call& call) {
+  KONSUL_RETURN_IF_ERROR(CheckTenancy(call.request));
+  return ReadChainOf(call, KeyIn(call, call.rest));
+}
+
+// Adds the peers that may call the service: by its own name, or through the routing of another.
+// Returns the index of what it has read besides `entries`.
+absl::StatusOr<Index> AddCallingPeers(api::Node& root, const EntryWatch& watched, Entries& entries,
+                                      const std::string& service, json::object& config) {
+  KONSUL_ASSIGN_OR_RETURN(const json::object* exports, entries.Find(kExportedServices, "default"));
+  if (exports == nullptr) return Index();
+  std::set<std::string> peers = ConsumersOf(*exports, service);
+  watched.Widen();
+  KONSUL_ASSIGN_OR_RETURN(const auto reach, root.Get<ExportedRouting>().Current());
+  for (const auto& [peer, services] : reach->peers) {
+    const auto found = services.find(absl::AsciiStrToLower(service));
+    if (found != services.end() && found->second.is_target) peers.insert(peer);
+  }
+  central::SetIfAny(config, "ExportedTo", json::array(peers.begin(), peers.end()));
+  return reach->index;
 }
 
 api::Answer ReadServiceConfig(api::Call& call) {
@@ -191,13 +224,24 @@ api::Answer ReadServiceConfig(api::Call& call) {
     const EntryWatch watched(call.node, txn, watches);
     StoredEntries entries(watched);
     KONSUL_ASSIGN_OR_RETURN(config, ResolveConfig(entries, subject));
-    if (!subject.inferred &&
-        call.caller.Allows(api::Resource::kService, call.rest, api::Access::kWrite)) {
-      KONSUL_RETURN_IF_ERROR(AddInboundConfig(entries, subject.service, config));
+    if (subject.inferred ||
+        !call.caller.Allows(api::Resource::kService, call.rest, api::Access::kWrite)) {
+      return entries.index();
     }
-    return entries.index();
+    KONSUL_RETURN_IF_ERROR(AddInboundConfig(entries, subject.service, config));
+    KONSUL_RETURN_IF_ERROR(AddExtensions(entries, subject.service, config));
+    KONSUL_ASSIGN_OR_RETURN(const Index routing, AddCallingPeers(call.node.root, watched, entries,
+                                                                 subject.service, config));
+    return std::max(routing, entries.index());
   };
+  // One change wakes the queries of all sidecars. They wait for its result here, without tables.
+  KONSUL_RETURN_IF_ERROR(call.node.root.Get<ExportedRouting>().Current().status());
   KONSUL_RETURN_IF_ERROR(api::Freeze(call, query).status());
+  // An agent of version 1.0 runs no extensions. A requirement that no token meets makes it deny.
+  if (config.contains("ExtensionsRestrict") && !call.request.HasQuery("extensions")) {
+    config["JWT"] = json::object{
+        {"Providers", json::array{json::object{{"Name", "upgrade-the-agent-for-extensions"}}}}};
+  }
   return Respond(call, std::move(config));
 }
 
@@ -225,7 +269,7 @@ api::Endpoints ChainEndpoints() {
        .needs = api::kServiceRead.OnPath(),
        .handler = &ReadChain,
        .reads = api::Reads::kBlocking,
-       .parameters = {"compile-dc", "override-protocol", "override-connect-timeout",
+       .parameters = {"peer", "compile-dc", "override-protocol", "override-connect-timeout",
                       "override-mesh-gateway"},
        .uses = api::Uses::kService},
       {.method = "POST",
@@ -244,7 +288,7 @@ api::Endpoints ChainEndpoints() {
        .needs = api::kServiceRead.OnPath(),
        .handler = &ReadServiceConfig,
        .reads = api::Reads::kBlocking,
-       .parameters = {"upstream", "inferred"},
+       .parameters = {"upstream", "inferred", "extensions"},
        .uses = api::Uses::kService},
       {.method = "GET",
        .path = "/v1/mesh/api-gateway/{gateway}",

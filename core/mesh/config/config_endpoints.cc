@@ -21,6 +21,7 @@
 #include "core/api/parameters.h"
 #include "core/api/permission.h"
 #include "core/api/reply.h"
+#include "core/api/warning.h"
 #include "core/base/ids.h"
 #include "core/base/status.h"
 #include "core/catalog/kept.h"
@@ -29,6 +30,7 @@
 #include "core/filter/type.h"
 #include "core/http/message.h"
 #include "core/mesh/config/api_gateway.h"
+#include "core/mesh/config/chain_parts.h"
 #include "core/mesh/config/entry.h"
 #include "core/mesh/config/feature.h"
 #include "core/mesh/config/fields.h"
@@ -36,6 +38,7 @@
 #include "core/mesh/config/request.h"
 #include "core/mesh/config/schema.h"
 #include "core/mesh/config/store.h"
+#include "core/mesh/config/warnings.h"
 #include "core/mesh/defaults/name.h"
 #include "core/portal/model/profile.h"
 #include "core/record/codec.h"
@@ -92,7 +95,22 @@ absl::Status AuthorizeWrite(const Call& call, const Entry& entry) {
   }
   KONSUL_RETURN_IF_ERROR(rights.Require(Resource::kService, entry.name, Access::kWrite));
   const boost::json::value json = entry.Json();
+  // As in Consul: a script can do all that the proxy's process can.
+  if (Place(&json)["EnvoyExtensions"])
+    KONSUL_RETURN_IF_ERROR(call.caller.Require(Resource::kMesh, "", Access::kWrite));
   return AuthorizeTargets(rights, Name::FromKey(entry.name).name, Place(&json));
+}
+
+// An extension may be an access rule, so removing one takes the same right as adding it.
+absl::StatusOr<bool> WriteAsCaller(Call& call, const Change& change) {
+  return EditEntries(call.node, [&](Entries& entries) -> absl::StatusOr<std::optional<Change>> {
+    if (change.entry.kind != kServiceDefaults || !call.caller.is_checked())
+      return std::optional(change);
+    KONSUL_ASSIGN_OR_RETURN(const auto* stored, entries.Find(kServiceDefaults, change.entry.name));
+    if (stored != nullptr && stored->contains("EnvoyExtensions"))
+      KONSUL_RETURN_IF_ERROR(call.caller.Require(Resource::kMesh, "", Access::kWrite));
+    return std::optional(change);
+  });
 }
 
 // Envoy would reject it, and keep the gateway's other certificates from being renewed.
@@ -113,6 +131,20 @@ absl::Status CheckCertificate(const Call& call, const Entry& entry) {
   return mesh->options.pki->CheckKey(certificate, Place(&json)["PrivateKey"].text());
 }
 
+// With the warnings about the entry that is stored under `key`.
+Answer WithWarnings(Call& call, const std::string& key, http::Response response) {
+  const api::FrozenTables tables(call.node.long_reads, call.node.store);
+  KONSUL_ASSIGN_OR_RETURN(const auto entry, state::FindRow<Entry>(tables, key));
+  if (!entry || entry->kind == kServiceIntentions) return response;
+  StoredEntries entries(tables);
+  KONSUL_ASSIGN_OR_RETURN(const auto warnings, WarningsOf(entries, entry->Json()));
+  for (const std::string& each : warnings) {
+    response.headers.Add(api::kWarningHeader,
+                         absl::StrCat(NameOf(entry->kind, entry->name), ": ", each));
+  }
+  return response;
+}
+
 Answer Put(Call& call) {
   KONSUL_RETURN_IF_ERROR(CheckTenancy(call.request));
   KONSUL_ASSIGN_OR_RETURN(const auto cas, api::ParseNumber(call.request, "cas"));
@@ -129,9 +161,10 @@ Answer Put(Call& call) {
   KONSUL_RETURN_IF_ERROR(pace());
   KONSUL_RETURN_IF_ERROR(AsConsul(
       Annotate(CheckCertificate(call, *entry), "inline-certificate " + InQuotes(entry->name))));
-  KONSUL_ASSIGN_OR_RETURN(const bool written,
-                          WriteEntry(call.node, {*std::move(entry), false, cas}));
-  return api::BoolReply(call.request, written);
+  const std::string key = entry->Key();
+  KONSUL_ASSIGN_OR_RETURN(const bool written, WriteAsCaller(call, {*std::move(entry), false, cas}));
+  const http::Response response = api::BoolReply(call.request, written);
+  return written ? WithWarnings(call, key, response).value_or(response) : response;
 }
 
 Answer Delete(Call& call) {
@@ -144,7 +177,7 @@ Answer Delete(Call& call) {
   const Entry entry = {std::string(path.first), EntryNameIn(call, path.first, path.second), "{}"};
   KONSUL_RETURN_IF_ERROR(entry.Validate());
   KONSUL_RETURN_IF_ERROR(AuthorizeWrite(call, entry));
-  KONSUL_ASSIGN_OR_RETURN(const bool deleted, WriteEntry(call.node, {entry, true, cas}));
+  KONSUL_ASSIGN_OR_RETURN(const bool deleted, WriteAsCaller(call, {entry, true, cas}));
   return cas ? api::BoolReply(call.request, deleted)
              : ValueReply(call.request, boost::json::object());
 }
@@ -209,7 +242,7 @@ Answer Get(Call& call) {
         KONSUL_ASSIGN_OR_RETURN(shown, WithStatus(entries, *entry));
         return std::max(Index(entry->modify_index), entries.index());
       }));
-  if (!shown.is_null()) return ValueReply(call.request, shown);
+  if (!shown.is_null()) return WithWarnings(call, key, ValueReply(call.request, shown));
   return http::Response::Text(404, absl::StrCat("Config entry not found for ", InQuotes(path.first),
                                                 " / ", InQuotes(path.second)));
 }

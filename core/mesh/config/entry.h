@@ -33,6 +33,7 @@ inline constexpr absl::string_view kApiGateway = "api-gateway";
 inline constexpr absl::string_view kHttpRoute = "http-route";
 inline constexpr absl::string_view kTcpRoute = "tcp-route";
 inline constexpr absl::string_view kInlineCertificate = "inline-certificate";
+inline constexpr absl::string_view kFileCertificate = "file-system-certificate";
 
 // The kind, a zero byte and the name in lower case.
 std::string EntryKey(absl::string_view kind, absl::string_view name);

@@ -17,13 +17,6 @@ namespace {
 using enum Field::Type;
 using enum Field::Flag;
 
-constexpr Field Object(absl::string_view name, absl::Span<const Field> members, uint8_t flags = 0) {
-  return {name, kObject, flags, {}, members};
-}
-constexpr Field Choice(absl::string_view name, absl::string_view words, uint8_t flags = 0) {
-  return {name, kChoice, flags, words};
-}
-
 constexpr Field kNamespace = {"Namespace", kSpace, kLower}, kPartition = {"Partition", kTenant};
 constexpr Field kPeer = {"Peer", kText, kLower}, kSamenessGroup = {"SamenessGroup", kForeign};
 constexpr Field kTargetService = {"Service", kService}, kTargetSubset = {"ServiceSubset"};
@@ -283,10 +276,12 @@ constexpr Field kIngressService[] = {{"Name", kService},
                                      {"MaxPendingRequests", kNumber},
                                      {"MaxConcurrentRequests", kNumber},
                                      kPassiveHealthCheck};
+constexpr Field kTrustedHops = {"TrustedProxyHops", kNumber, kKeepZero};
 constexpr Field kListener[] = {{"Port", kPort},
                                Choice("Protocol", kProtocol.note, kLower | kAlways),
                                Object("TLS", kGatewayTls),
-                               Object("Services", kIngressService, kList)};
+                               Object("Services", kIngressService, kList),
+                               kTrustedHops};
 constexpr Field kIngressFields[] = {Object("TLS", kGatewayTls, kAlways),
                                     Object("Listeners", kListener, kList),
                                     Object("Defaults", kIngressLimits)};
@@ -337,19 +332,22 @@ constexpr Field kProviderFields[] = {
 
 // api-gateway, its certificates and its routes.
 constexpr Field kStatus = {"Status", kIgnored};
-constexpr Field kExtAuthz = {"ExtAuthz", kRefused, 0, "proxies run no extensions"};
+constexpr Field kExtAuthz = {"ExtAuthz", kRefused, 0,
+                             "use EnvoyExtensions in the gateway's service-defaults"};
 constexpr Field kListenerOnly = {"TLS", kRefused, 0, "set TLS on the gateway's listener"};
 constexpr Field kCertificateFields[] = {{"Certificate", kProse}, {"PrivateKey", kProse}};
-constexpr Field kCertificateUse[] = {Choice("Kind", kInlineCertificate),
+constexpr Field kCertificateFiles[] = {{"Certificate"}, {"PrivateKey"}};
+constexpr Field kCertificateUse[] = {Choice("Kind", "inline-certificate file-system-certificate"),
                                      {"Name", kService},
                                      {"SectionName", kRefused, 0, "certificates have no sections"},
                                      kNamespace,
                                      kPartition};
-constexpr Field kApiTls[] = {Object("Certificates", kCertificateUse, kList),
-                             {"SDS", kRefused, 0, "use an inline-certificate"},
-                             Choice("MinVersion", kTlsVersions),
-                             Choice("MaxVersion", kTlsVersions),
-                             kCipherSuites};
+constexpr Field kApiTls[] = {
+    Object("Certificates", kCertificateUse, kList),
+    {"SDS", kRefused, 0, "use an inline-certificate or file-system-certificate"},
+    Choice("MinVersion", kTlsVersions),
+    Choice("MaxVersion", kTlsVersions),
+    kCipherSuites};
 constexpr Field kPolicy[] = {kJwt};
 constexpr Field kApiListener[] = {{"Name"},
                                   {"Hostname", kText, kLower},
@@ -358,7 +356,8 @@ constexpr Field kApiListener[] = {{"Name"},
                                   Object("TLS", kApiTls, kOmitEmpty),
                                   Object("Override", kPolicy, kOmitEmpty),
                                   Object("Default", kPolicy, kOmitEmpty),
-                                  {"MaxRequestHeadersKB", kNumber}};
+                                  {"MaxRequestHeadersKB", kNumber},
+                                  kTrustedHops};
 constexpr Field kApiGatewayFields[] = {Object("Listeners", kApiListener, kList),
                                        Object("Defaults", kLimits), kListenerOnly, kExtAuthz,
                                        kStatus};
@@ -372,13 +371,16 @@ constexpr Field kHeaderMatch[] = {Choice("Match", "exact prefix present regex su
                                   {"Name"},
                                   {"Value"},
                                   {"Invert", kBool}};
-constexpr Field kPathMatch[] = {Choice("Match", "exact prefix regex", kLower), {"Value"}};
+constexpr Field kPathMatch[] = {
+    Choice("Match", "exact prefix regex", kLower), {"Value"}, {"Segments", kBool}};
 constexpr Field kQueryMatch[] = {
     Choice("Match", "exact present regex", kLower), {"Name"}, {"Value"}};
 constexpr Field kMatch[] = {
     Object("Headers", kHeaderMatch, kList), Choice("Method", kMethods.note, kUpper),
     Object("Path", kPathMatch, kOmitEmpty), Object("Query", kQueryMatch, kList)};
-constexpr Field kRewrite[] = {{"Path"}};
+constexpr Field kRewrite[] = {{"Path"}, {"WholePath", kBool}, {"Hostname"}};
+constexpr Field kRespond[] = {
+    {"Status", kNumber}, Choice("Scheme", "http https", kLower), {"Hostname"}, {"Port", kNumber}};
 constexpr Field kRetryFilter[] = {{"NumRetries", kNumber},
                                   kRetryOn,
                                   {"RetryOnStatusCodes", kNumber, kList},
@@ -388,11 +390,12 @@ constexpr Field kTimeoutFilter[] = {{"RequestTimeout", kNanoseconds},
 constexpr Field kHeaderFilters[] = {Object("Headers", kHeaderChanges, kList)};
 constexpr Field kRequestFilters[] = {kHeaderFilters[0],
                                      Object("URLRewrite", kRewrite),
+                                     Object("Respond", kRespond),
                                      Object("RetryFilter", kRetryFilter),
                                      Object("TimeoutFilter", kTimeoutFilter),
                                      kJwt,
                                      kExtAuthz,
-                                     {"ExtProc", kRefused, 0, kExtAuthz.note}};
+                                     {"ExtProc", kRefused, 0, "proxies do not run this extension"}};
 constexpr Field kFilters = Object("Filters", kRequestFilters, kOmitEmpty);
 constexpr Field kResponseFilters = Object("ResponseFilters", kHeaderFilters, kOmitEmpty);
 constexpr Field kHttpService[] = {
@@ -423,6 +426,7 @@ constexpr KindFields kKinds[] = {
     {kIngressGateway, kIngressFields},
     {kTerminatingGateway, kTerminatingFields},
     {kInlineCertificate, kCertificateFields, false, state::kLevelZones},
+    {kFileCertificate, kCertificateFiles, false, state::kLevelShares},
     {kApiGateway, kApiGatewayFields, false, state::kLevelZones},
     {kHttpRoute, kHttpRouteFields, false, state::kLevelZones},
     {kTcpRoute, kTcpRouteFields, false, state::kLevelZones},

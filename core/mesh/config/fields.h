@@ -53,6 +53,13 @@ struct Field {
   absl::Span<const Field> members = {};
 };
 
+constexpr Field Object(absl::string_view name, absl::Span<const Field> members, uint8_t flags = 0) {
+  return {name, Field::kObject, flags, {}, members};
+}
+constexpr Field Choice(absl::string_view name, absl::string_view words, uint8_t flags = 0) {
+  return {name, Field::kChoice, flags, words};
+}
+
 struct KindFields {
   absl::string_view kind;
   absl::Span<const Field> fields;  // without CommonFields

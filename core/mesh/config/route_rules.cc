@@ -20,6 +20,7 @@ namespace {
 constexpr size_t kApiListenersMax = 256, kHostnamesMax = 64, kMatchStepsMax = 50'000;
 // Within Envoy's own limits, beyond which it would reject all routes of the port.
 constexpr size_t kHeaderChangesMax = 256, kHeaderBytesMax = 8192, kMatchNameMax = 1024;
+constexpr double kRedirectStatuses[] = {301, 302, 303, 307, 308};
 constexpr size_t kRouteProductMax = 10'000;  // host names times matches times services
 
 absl::Status CheckHostname(const Place& host) {
@@ -37,7 +38,30 @@ absl::Status CheckReferences(const Place& list) {
   return absl::OkStatus();
 }
 
+absl::Status CheckNewHost(const Place& host) {
+  KONSUL_REFUSE_IF(host && (host.text().size() > kMatchNameMax || !ConsistsOf(host.text(), "-_.")),
+                   host, "must be a DNS name without a port or a wildcard");
+  return absl::OkStatus();
+}
+
+absl::Status CheckRespond(const Place& respond) {
+  const double status = respond["Status"].number();
+  const bool redirects = absl::c_linear_search(kRedirectStatuses, status);
+  KONSUL_REFUSE_IF(!redirects && (status < 400 || status > 599), respond,
+                   "needs a Status of 301, 302, 303, 307, 308, or from 400 to 599");
+  KONSUL_REFUSE_IF(!redirects && respond.size() > 1, respond,
+                   "takes a Scheme, Hostname or Port only for a redirect");
+  KONSUL_REFUSE_IF(respond["Port"].number() > UINT16_MAX, respond["Port"], "is not a port");
+  return CheckNewHost(respond["Hostname"]);
+}
+
 absl::Status CheckFilters(const Place& owner) {
+  const Place respond = owner["Filters"]["Respond"], rewrite = owner["Filters"]["URLRewrite"];
+  if (respond) KONSUL_RETURN_IF_ERROR(CheckRespond(respond));
+  KONSUL_RETURN_IF_ERROR(CheckNewHost(rewrite["Hostname"]));
+  KONSUL_REFUSE_IF(respond && rewrite["Hostname"], rewrite["Hostname"],
+                   "has no effect on a response; use Respond.Hostname");
+  KONSUL_REFUSE_IF(rewrite["WholePath"] && !rewrite["Path"], rewrite, "needs a Path for WholePath");
   size_t changes = 0;
   for (const char* side : {"Filters", "ResponseFilters"}) {
     for (const Place& each : owner[side]["Headers"].items()) {
@@ -64,6 +88,9 @@ absl::Status CheckMatch(const Place& match, bool of_path, size_t& steps) {
   KONSUL_REFUSE_IF(match["Name"].text().size() > kMatchNameMax, match["Name"], "exceeds ",
                    kMatchNameMax, " bytes");
   KONSUL_REFUSE_IF(!value && how != "present", value, "is required");
+  KONSUL_REFUSE_IF(match["Segments"] && (how == "exact" || how == "regex" ||
+                                         value.text().find_first_of("?#") != std::string::npos),
+                   match["Segments"], "needs the Match prefix, and a Value without '?' or '#'");
   if (how != "regex") {
     KONSUL_REFUSE_IF(of_path && !absl::StartsWith(value.text(), "/"), value, "must start with '/'");
     return absl::OkStatus();
@@ -104,6 +131,8 @@ absl::Status CheckJwtProvider(const Place& entry) {
   }
   KONSUL_REFUSE_IF(remote && !central::ServerOf(remote["URI"].text()), remote["URI"],
                    "must be an http or https URL without credentials");
+  KONSUL_REFUSE_IF(!absl::c_all_of(remote["URI"].text(), absl::ascii_isgraph), remote["URI"],
+                   "must have only ASCII characters and no spaces; percent-encode the others");
   const Place trusted = remote["JWKSCluster"]["TLSCertificates"]["TrustedCA"];
   KONSUL_REFUSE_IF(trusted && trusted.size() != 1, trusted, "needs exactly one source");
   const Place pem = trusted["InlineString"];
@@ -137,9 +166,11 @@ absl::Status CheckApiGateway(const Place& entry) {
     if (each["Name"]) KONSUL_RETURN_IF_ERROR(CheckOnce(names, each["Name"]));
     KONSUL_REFUSE_IF(each.Count({"Port", "Protocol"}) < 2, each, "needs a Port and a Protocol");
     const bool tcp = each["Protocol"].text() == "tcp";
-    KONSUL_REFUSE_IF(
-        tcp && each.Count({"Hostname", "Override", "Default", "MaxRequestHeadersKB"}) > 0, each,
-        "needs the Protocol http for a Hostname, a policy or MaxRequestHeadersKB");
+    KONSUL_REFUSE_IF(tcp && each.Count({"Hostname", "Override", "Default", "MaxRequestHeadersKB",
+                                        "TrustedProxyHops"}) > 0,
+                     each,
+                     "needs the Protocol http for a Hostname, a policy, MaxRequestHeadersKB or "
+                     "TrustedProxyHops");
     const double port = each["Port"].number();
     const Place tls = each["TLS"];
     if (tcp) tcp_ports.insert(port);
@@ -147,13 +178,14 @@ absl::Status CheckApiGateway(const Place& entry) {
         absl::StrCat(tls ? "TLS" : "", tls["MinVersion"].text(), "-", tls["MaxVersion"].text());
     for (const Place& cipher : tls["CipherSuites"].items())
       absl::StrAppend(&settings, cipher.text());
+    if (const Place hops = each["TrustedProxyHops"]) absl::StrAppend(&settings, " ", hops.number());
     const auto [first, alone] = tls_by_port.emplace(port, settings);
     const bool distinct =
         addresses.emplace(port, each["Hostname"] ? each["Hostname"].text() : "*").second;
-    KONSUL_REFUSE_IF(
-        !alone && (!distinct || tcp_ports.contains(port) || first->second != settings), each,
-        "can share port ", port,
-        " only as an http listener with another Hostname and the same TLS versions and ciphers");
+    KONSUL_REFUSE_IF(!alone && (!distinct || tcp_ports.contains(port) || first->second != settings),
+                     each, "can share port ", port,
+                     " only as an http listener with another Hostname and the same TLS versions, "
+                     "ciphers and TrustedProxyHops");
     KONSUL_REFUSE_IF(tls && !tls["Certificates"], tls["Certificates"], "is required");
     const absl::string_view max = tls["MaxVersion"].text();
     KONSUL_REFUSE_IF(absl::StartsWith(max, "TLSv") && tls["MinVersion"].text() > max, tls,
@@ -190,7 +222,7 @@ absl::Status CheckRoute(const Place& entry) {
       }
     }
     product += std::max<size_t>(hosts.size(), 1) * std::max<size_t>(rule["Matches"].size(), 1) *
-               rule["Services"].size();
+               std::max<size_t>(rule["Services"].size(), 1);
     KONSUL_REFUSE_IF(product > kRouteProductMax, rule, "exceeds the limit of ", kRouteProductMax,
                      " combinations of host names, matches and services");
   }

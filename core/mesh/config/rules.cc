@@ -23,8 +23,10 @@
 #include "core/filter/filter.h"
 #include "core/filter/type.h"
 #include "core/mesh/config/entry.h"
+#include "core/mesh/config/extensions.h"
 #include "core/mesh/config/place.h"
 #include "core/mesh/config/schema.h"
+#include "core/mesh/defaults/extension.h"
 #include "core/mesh/defaults/name.h"
 #include "core/portal/model/profile.h"
 #include "core/record/json.h"
@@ -38,6 +40,8 @@ using absl::Status;
 constexpr size_t kMetaPairsMax = 64, kMetaKeyMax = 128, kMetaValueMax = 512, kSubsetsMax = 100;
 constexpr size_t kFilterStepsMax = 20'000;                         // of all subsets
 constexpr double kRingSizeMax = 8 << 20, kRingSizeDefault = 1024;  // Envoy's
+constexpr size_t kEnvoyHeaderBytesMax = 16384,
+                 kEnvoyParameterBytesMax = 1024;  // of a name or value
 
 // Without its namespace and peer.
 std::string Bare(const Place& name) { return Name::FromKey(name.text()).name; }
@@ -127,11 +131,6 @@ Status CheckDefaults(const Place& entry, Origin origin) {
   const Place format = logs["JSONFormat"];
   KONSUL_REFUSE_IF(format && !boost::json::parse(std::string(format.text()), error).is_object(),
                    format, "must be a JSON object");
-  for (const Place& each : entry["EnvoyExtensions"].items()) {
-    KONSUL_REFUSE_IF(each["Required"] || each["Name"].text() == "builtin/ext-authz", each,
-                     "is not supported: proxies run no extensions, so none may be required or "
-                     "authorize requests");
-  }
   const Place defaults = entry["UpstreamConfig"]["Defaults"], destination = entry["Destination"];
   KONSUL_REFUSE_IF(defaults["Name"], defaults["Name"], "must be empty");
   KONSUL_RETURN_IF_ERROR(CheckPassiveHealth(defaults));
@@ -148,6 +147,20 @@ Status CheckDefaults(const Place& entry, Origin origin) {
     KONSUL_REFUSE_IF(!ConsistsOf(each.text(), "-_.:"), each, "must be a host name or IP address");
   }
   return CheckRates(entry["RateLimits"]["InstanceLevel"]);
+}
+
+// An extension that proxies cannot run is stored only if access does not depend on it.
+Status CheckExtensions(record::JsonView entry, Origin origin) {
+  size_t index = 0;
+  for (const record::JsonView each : entry["EnvoyExtensions"].List()) {
+    const std::string path = absl::StrCat("EnvoyExtensions[", index++, "]");
+    const Status status = ReadExtension(each, path).status();
+    const bool is_optional = !each["Required"] && each["Name"].TextView() != central::kExtAuthz;
+    if (status.ok() || (is_optional && origin == Origin::kImport)) continue;
+    if (!absl::IsUnimplemented(status)) return status;
+    KONSUL_REFUSE_IF(!is_optional, Place(nullptr, path), "cannot be Required: ", status.message());
+  }
+  return OkStatus();
 }
 
 Status CheckLoadBalancer(const Place& balancer) {
@@ -253,6 +266,10 @@ Status CheckHttpMatch(const Place& http) {
           each["IgnoreCase"] && (each["Present"] || each["Regex"]), each,
           "should set one of Exact, Prefix, Suffix, or Contains when using IgnoreCase");
     }
+  }
+  for (const Place& each : http["QueryParam"].items()) {
+    KONSUL_REFUSE_IF(each["Name"].size() > kEnvoyParameterBytesMax, each["Name"], "exceeds ",
+                     kEnvoyParameterBytesMax, " bytes");
   }
   std::set<std::string> methods;
   for (const Place& each : http["Methods"].items())
@@ -364,6 +381,8 @@ Status CheckIngress(const Place& entry) {
     KONSUL_REFUSE_IF(!port, port, "is required");
     KONSUL_REFUSE_IF(!ports.insert(port.number()).second, entry, "port ", port.number(),
                      " declared on two listeners");
+    KONSUL_REFUSE_IF(listener["TrustedProxyHops"] && listener["Protocol"].text() == "tcp", listener,
+                     "needs the Protocol http, http2 or grpc for TrustedProxyHops");
     KONSUL_RETURN_IF_ERROR(CheckListener(listener, entry["TLS"]));
   }
   return OkStatus();
@@ -396,18 +415,27 @@ Status CheckOnce(std::set<std::string>& seen, const Place& place) {
   return OkStatus();
 }
 
+Status CheckHeaderValue(const Place& value) {
+  // Percent signs are doubled for Envoy.
+  KONSUL_REFUSE_IF(value.size() + absl::c_count(value.text(), '%') > kEnvoyHeaderBytesMax, value,
+                   "exceeds ", kEnvoyHeaderBytesMax, " bytes");
+  return OkStatus();
+}
+
 Status CheckHeaderNames(const Place& changes) {
   for (const char* verb : {"Add", "Set"}) {
     for (const Place& each : changes[verb].items()) {
       KONSUL_REFUSE_IF(!IsChangeableHeader(each.key()), each,
                        "is not a header that a proxy can change");
+      KONSUL_RETURN_IF_ERROR(CheckHeaderValue(each));
     }
   }
   return OkStatus();
 }
 
 bool IsChangeableHeader(absl::string_view name) {
-  return ConsistsOf(name, "!#$%&'*+-.^_`|~") && !absl::EqualsIgnoreCase(name, "host");
+  return ConsistsOf(name, "!#$%&'*+-.^_`|~") && !absl::EqualsIgnoreCase(name, "host") &&
+         name.size() <= kEnvoyHeaderBytesMax;
 }
 
 Status CheckRules(const boost::json::value& value, Origin origin, state::Pace& pace) {
@@ -420,6 +448,7 @@ Status CheckRules(const boost::json::value& value, Origin origin, state::Pace& p
                        Bare(name) == "*" && origin != Origin::kImport,
                    name, "must be the name of a service, and not a wildcard");
   KONSUL_RETURN_IF_ERROR(CheckMeta(entry["Meta"]));
+  KONSUL_RETURN_IF_ERROR(CheckExtensions(record::JsonView(value), origin));
   if (kind == kProxyDefaults || kind == kServiceDefaults) return CheckDefaults(entry, origin);
   if (kind == kServiceResolver) return CheckResolver(entry, origin);
   if (kind == kServiceSplitter) return CheckSplitter(entry);
@@ -434,8 +463,9 @@ Status CheckRules(const boost::json::value& value, Origin origin, state::Pace& p
     return portal::Scorecard::Compile(record::JsonView(value)).status();
   if (kind == kApiGateway) return CheckApiGateway(entry);
   if (kind == kHttpRoute || kind == kTcpRoute) return CheckRoute(entry);
-  KONSUL_REFUSE_IF(kind == kInlineCertificate && entry.Count({"Certificate", "PrivateKey"}) < 2,
-                   entry, "needs a Certificate and a PrivateKey");
+  const bool is_certificate = kind == kInlineCertificate || kind == kFileCertificate;
+  KONSUL_REFUSE_IF(is_certificate && entry.Count({"Certificate", "PrivateKey"}) < 2, entry,
+                   "needs a Certificate and a PrivateKey");
   KONSUL_RETURN_IF_ERROR(CheckTls(entry["TLS"]["Incoming"]));
   return CheckTls(entry["TLS"]["Outgoing"]);
 }

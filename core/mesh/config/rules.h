@@ -31,6 +31,7 @@ bool IsChangeableHeader(absl::string_view name);
 bool ConsistsOf(absl::string_view text, absl::string_view punctuation);
 // Requires a name that is not in `seen`, ignoring case.
 absl::Status CheckOnce(std::set<std::string>& seen, const Place& place);
+absl::Status CheckHeaderValue(const Place& value);
 absl::Status CheckHeaderNames(const Place& changes);
 absl::Status CheckJwt(const Place& owner);
 absl::Status CheckJwtProvider(const Place& entry);

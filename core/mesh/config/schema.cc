@@ -368,6 +368,12 @@ absl::Status CheckKind(absl::string_view kind) {
   return absl::InvalidArgumentError(message);
 }
 
+Result DecodeFields(absl::Span<const Field> fields, const json::value& value,
+                    const std::string& path) {
+  state::Pace unpaced;
+  return Decoder(Origin::kConfig, unpaced).Object(fields, value, path);
+}
+
 absl::StatusOr<Entry> ParseEntry(const json::value& value, Origin origin, absl::string_view space,
                                  state::Pace pace) {
   if (!value.is_object()) return Undecodable("a config entry", " must be a JSON object");

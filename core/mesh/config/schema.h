@@ -10,6 +10,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "core/mesh/config/entry.h"
+#include "core/mesh/config/fields.h"
 #include "core/state/pace.h"
 
 namespace konsul::mesh {
@@ -35,6 +36,11 @@ int PrecedenceOf(absl::string_view source, absl::string_view destination);
 
 // OK for the kinds of entry.h.
 absl::Status CheckKind(absl::string_view kind);
+
+// Normalizes an object that has these fields. `path` is for errors.
+absl::StatusOr<boost::json::value> DecodeFields(absl::Span<const Field> fields,
+                                                const boost::json::value& value,
+                                                const std::string& path);
 
 // Normalizes and validates one entry by itself. Keys may be in any case, with or without
 // underscores. The indexes of the result are 0. `space` is for an entry without a Namespace.

@@ -163,14 +163,6 @@ absl::Status AddInboundConfig(Entries& entries, const std::string& service, json
     SetIfAny(config, "JWT", JsonView(*intentions, "JWT").Value());
     SetIfAny(config, "JWTProviders", std::move(providers));
   }
-  KONSUL_ASSIGN_OR_RETURN(const json::object* exports, entries.Find(kExportedServices, "default"));
-  if (exports == nullptr) return absl::OkStatus();
-  std::set<std::string> peers;
-  for (const JsonView each : JsonView(*exports, "Services").List()) {
-    if (!Name::Of(each).Covers(Name::FromKey(service))) continue;
-    for (const JsonView consumer : each["Consumers"].List()) peers.insert(consumer["Peer"].Text());
-  }
-  SetIfAny(config, "ExportedTo", json::array(peers.begin(), peers.end()));
   return absl::OkStatus();
 }
 

@@ -18,7 +18,7 @@ inline constexpr size_t kUpstreamConfigBytesMax = 2 << 20;  // of all upstreams 
 // OutOfRange beyond the limit.
 absl::StatusOr<boost::json::object> ResolveConfig(Entries& entries,
                                                   const central::Subject& subject);
-// Adds what only the service's own proxies may know: JWT, JWTProviders and ExportedTo.
+// Adds what only the service's own proxies may know: JWT and JWTProviders.
 absl::Status AddInboundConfig(Entries& entries, const std::string& service,
                               boost::json::object& config);
 

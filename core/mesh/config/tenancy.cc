@@ -107,11 +107,16 @@ bool HasQualifiedNames(const Entry& entry) {
 }
 
 uint64_t LevelOf(const Entry& entry) {
+  if (absl::StrContains(entry.body, R"("EnvoyExtensions":[)") &&
+      (absl::StrContains(entry.body, R"({"Name":"builtin/ext-authz")") ||
+       absl::StrContains(entry.body, R"({"Name":"builtin/lua","Required":true)"))) {
+    return state::kLevelShares;
+  }
   const bool restricts = absl::StrContains(entry.body, R"("JWT":{"Providers")") ||
                          absl::StrContains(entry.body, R"("RateLimits":{"InstanceLevel")");
   const KindFields* kind = FindKind(entry.kind);
-  return restricts || HasQualifiedNames(entry) || kind == nullptr ? state::kLevelZones
-                                                                  : kind->level;
+  if (kind == nullptr) return state::kLevelZones;
+  return std::max(kind->level, restricts || HasQualifiedNames(entry) ? state::kLevelZones : 0);
 }
 
 }  // namespace konsul::mesh

@@ -100,8 +100,7 @@ Subject SubjectOf(const json::object& service) {
 std::string ConfigTarget(const json::object& service) {
   const Subject subject = SubjectOf(service);
   if (subject.service.empty()) return "";
-  std::vector<http::QueryParameter> query;
-  query.reserve(subject.upstreams.size());
+  std::vector<http::QueryParameter> query = {{"extensions", ""}};
   for (const std::string& name : subject.upstreams) query.push_back({"upstream", name});
   return mesh::Name::FromKey(subject.service).Target("/v1/mesh/service-config/", query);
 }

@@ -32,6 +32,7 @@ Message AsRouterMatch(JsonView match) {
   };
   Message http;
   http.SetText("Path" + member(match["Path"]), match["Path"]["Value"]);
+  if (match["Path"]["Segments"].IsTrue()) http.Set("Segments", true);
   if (match["Method"]) http.Add("Methods", match["Method"].Text());
   for (const auto& [from, to] : {std::pair("Headers", "Header"), {"Query", "QueryParam"}}) {
     for (const JsonView each : match[from].List())
@@ -57,45 +58,78 @@ struct Candidate {
   }
 };
 
-Message ServiceRoute(Context& context, const Upstreams& upstreams, const Candidate& from,
-                     JsonView service) {
+// Adds a URLRewrite's path to the member `action` of a route.
+void RewritePath(JsonView rewrite, JsonView matched, const std::string& action, Message& route) {
+  std::string path = rewrite["Path"].Text();
+  if (path.empty()) return;
+  if (path[0] != '/') path.insert(0, "/");  // Consul accepts such a path
+  std::string pattern = "^.*()$";
+  if (!rewrite["WholePath"].IsTrue() && matched["Match"].Text("prefix") == "prefix") {
+    // Rewriting /v1 to / must not turn /v1/x into //x, nor / to /v1 turn /x into /v1x.
+    const std::string prefix = matched["Value"].Text("/");
+    pattern = absl::StrCat("^", RE2::QuoteMeta(std::string(absl::StripSuffix(prefix, "/"))),
+                           path.ends_with('/') ? "/?" : "", "(.*)$");
+  }
+  route.Set(action + ".regex_rewrite.pattern.regex", pattern)
+      .Set(action + ".regex_rewrite.substitution",
+           absl::StrReplaceAll(path, {{"\\", "\\\\"}}) + "\\1");
+}
+
+// The action of a Respond filter whose status is 3xx.
+Message Redirect(JsonView respond, JsonView listener) {
+  const std::map<int64_t, const char*> codes = {{301, "MOVED_PERMANENTLY"},
+                                                {302, "FOUND"},
+                                                {303, "SEE_OTHER"},
+                                                {307, "TEMPORARY_REDIRECT"},
+                                                {308, "PERMANENT_REDIRECT"}};
+  Message redirect("response_code", codes.at(respond["Status"].Count()));
+  redirect.SetText("scheme_redirect", respond["Scheme"])
+      .SetText("host_redirect", respond["Hostname"]);
+  const int64_t own = listener["Port"].Count(), own_default = listener["TLS"] ? 443 : 80;
+  int64_t implied = own_default, port = own;
+  if (respond["Scheme"]) {
+    implied = respond["Scheme"].TextView() == "https" ? 443 : 80;
+    port = implied;
+  }
+  if (respond["Port"]) port = respond["Port"].Count();
+  const bool keeps_own_port = !respond["Hostname"] && own != own_default;
+  if (port != implied || keeps_own_port) redirect.Set("port_redirect", port);
+  return redirect;
+}
+
+Message ServiceRoute(Context& context, const Upstreams& upstreams, JsonView listener,
+                     const Candidate& from, JsonView service) {
   Message destination(from.Filter(service, "RetryFilter").Object());
   for (const auto& each : from.Filter(service, "TimeoutFilter").Object())
     destination.json[each.key()] = each.value();
   const boost::json::value value =
       Message("Match.HTTP", AsRouterMatch(from.match)).Set("Destination", destination).json;
   const JsonView definition(value);
+  const JsonView respond = from.Filter(service, "Respond"),
+                 rewrite = from.Filter(service, "URLRewrite");
   const auto found = upstreams.find(service["Name"].Text());
-  if (found == upstreams.end()) {
-    return Message("match", RouteMatch(definition["Match"]["HTTP"]))
-        .Set("direct_response.status", 503);
-  }
-  // The http-route takes the place of the service's router, whose last route is the default one.
-  const JsonView chain(found->second->chain.get());
-  const std::string start = chain["StartNode"].Text();
-  const std::vector<JsonView> routed = chain["Nodes"][start]["Routes"].List();
-  Message route = Route(context, *found->second, definition,
-                        routed.empty() ? start : routed.back()["NextNode"].Text());
-  std::string path = from.Filter(service, "URLRewrite")["Path"].Text();
-  if (!path.empty() && path[0] != '/') path.insert(0, "/");  // Consul accepts such a path
-  if (!path.empty() && from.match["Path"]["Match"].Text("prefix") == "prefix") {
-    // Rewriting /v1 to / must not turn /v1/x into //x, nor / to /v1 turn /x into /v1x.
-    const std::string prefix = from.match["Path"]["Value"].Text("/");
-    route
-        .Set("route.regex_rewrite.pattern.regex",
-             absl::StrCat("^", RE2::QuoteMeta(std::string(absl::StripSuffix(prefix, "/"))),
-                          path.ends_with('/') ? "/?" : "", "(.*)$"))
-        .Set("route.regex_rewrite.substitution",
-             absl::StrReplaceAll(path, {{"\\", "\\\\"}}) + "\\1");
-  } else if (!path.empty()) {
-    route.Set("route.prefix_rewrite", path);
+  Message route("match", RouteMatch(definition["Match"]["HTTP"]));
+  if (respond && respond["Status"].Count() < 400) {
+    route.Set("redirect", Redirect(respond, listener));
+    RewritePath(rewrite, from.match["Path"], "redirect", route);
+  } else if (respond || found == upstreams.end()) {
+    route.Set("direct_response.status", respond ? respond["Status"].Count() : 503);
+  } else {
+    // The http-route takes the place of the service's router, whose last route is the default one.
+    const JsonView chain(found->second->chain.get());
+    const std::string start = chain["StartNode"].Text();
+    const std::vector<JsonView> routed = chain["Nodes"][start]["Routes"].List();
+    route = Route(context, *found->second, definition,
+                  routed.empty() ? start : routed.back()["NextNode"].Text());
+    RewritePath(rewrite, from.match["Path"], "route", route);
+    route.SetText("route.host_rewrite_literal", rewrite["Hostname"]);
   }
   for (const JsonView owner : {from.rule, service}) {
     for (const auto& [side, member] :
          {std::pair("Filters", "RequestHeaders"), {"ResponseFilters", "ResponseHeaders"}}) {
       for (const JsonView each : owner[side]["Headers"].List()) {
         const boost::json::value changes = Message(member, Message(each.Object())).json;
-        ChangeHeaders(context, JsonView(changes), route);
+        ChangeHeaders(context, JsonView(changes), central::Author::kOwnerOfProxy, route);
       }
     }
   }
@@ -155,7 +189,7 @@ Message HostOf(Context& context, const Upstreams& upstreams, JsonView listener,
     // number per request, so the shares add up.
     for (const JsonView service : services) {
       context.Work(Context::kMessageSteps);
-      Message route = ServiceRoute(context, upstreams, each, service);
+      Message route = ServiceRoute(context, upstreams, listener, each, service);
       RequireTokens(context, listener, each.Filter(service, "JWT"), route);
       sum += weight(service);
       if (sum < total) {
@@ -200,7 +234,11 @@ Message PortFilter(Context& context, const Upstreams& upstreams, JsonView provid
       HttpManager(context, "ingress_upstream_" + name, "http", name, std::move(filters));
   Normalize(context, manager);
   // Clients are outside the mesh: record their address, and ignore their x-envoy headers.
-  manager.Set("use_remote_address", true).Set("strip_trailing_host_dot", true);
+  JsonView hops = listeners[0]["TrustedProxyHops"];
+  const boost::json::value none = 0;
+  if (!hops && listeners[0]["TLS"]) hops = JsonView(none);  // the gateway itself knows the protocol
+  TrustProxies(hops, manager);
+  manager.Set("strip_trailing_host_dot", true);
   if (headers_kb > 0) manager.Set("max_request_headers_kb", std::min<int64_t>(headers_kb, 8192));
   return HttpFilter(std::move(manager));
 }

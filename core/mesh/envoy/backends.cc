@@ -58,7 +58,8 @@ Backend TargetBackend(const Context& context, JsonView chain, const std::string&
                   .datacenter = path.datacenter,
                   .connect_timeout = target["ConnectTimeout"].Time(),
                   .peer = path.peer,
-                  .trust_domain = path.trust_domain};
+                  .trust_domain = path.trust_domain,
+                  .is_remote = path.wan || !path.gateways.empty()};
   Assignment& source = backend.source;
   source.wan = path.wan || !path.gateways.empty();
   // Gateways route by server name, which a proxyless client cannot set.
@@ -191,6 +192,17 @@ std::string ClusterName(const Context& context, const proxycfg::Upstream& upstre
                       definition["DestinationNamespace"].Text("default"), ".",
                       definition["Datacenter"].Text(context.snapshot.datacenter), ".query.",
                       context.trust_domain);
+}
+
+std::string DefaultCluster(const Context& context, const proxycfg::Upstream& upstream) {
+  const JsonView chain(upstream.chain.get()), nodes = chain["Nodes"];
+  std::string node = chain["StartNode"].Text();
+  if (const std::vector<JsonView> routes = nodes[node]["Routes"].List(); !routes.empty())
+    node = routes.back()["NextNode"].Text();
+  const std::vector<JsonView> splits = nodes[node]["Splits"].List();
+  const auto weight = [](JsonView split) { return split["Weight"].Number(); };
+  if (!splits.empty()) node = std::ranges::max(splits, {}, weight)["NextNode"].Text();
+  return ClusterName(context, upstream, node);
 }
 
 std::vector<Backend> Backends(const Context& context) {

@@ -20,8 +20,7 @@ namespace {
 using Kind = Context::Kind;
 
 Message Cluster(const std::string& name, Duration connect_timeout) {
-  return Message("name", name)
-      .Set("connect_timeout", connect_timeout > 0s ? std::max<Duration>(connect_timeout, 1ms) : 5s);
+  return Message("name", name).Set("connect_timeout", connect_timeout > 0s ? connect_timeout : 5s);
 }
 
 void UseHttp2(Message& cluster) {
@@ -103,8 +102,28 @@ void SetLimits(const Context& context, const Backend& backend, Message& cluster)
       AddPassiveCheck(from["PassiveHealthCheck"], detection);
     }
   }
+  // The health of remote instances stays as it was when their datacenter or peer is lost, and by
+  // default Envoy ejects only a tenth. An application's errors are no reason to leave it.
+  if (backend.is_remote && !backend.aggregate.empty() && detection.json.empty()) {
+    detection.Set("max_ejection_percent", 100)
+        .Set("split_external_local_origin_errors", true)
+        .Set("enforcing_consecutive_5xx", 0)
+        .Set("enforcing_success_rate", 0);
+  }
   if (!thresholds.json.empty()) cluster.Add("circuit_breakers.thresholds", std::move(thresholds));
   if (context.kind != Kind::kProxyless) cluster.Set("outlier_detection", std::move(detection));
+}
+
+// While a peer is disconnected, its health is unknown. Handshakes then decide instead of calls.
+void ProbeInstances(Message& cluster) {
+  constexpr Duration kInterval = 2s, kTimeout = 3s;
+  Message check("tcp_health_check", Message());
+  check.Set("interval", kInterval)
+      .Set("no_traffic_interval", kInterval)
+      .Set("timeout", kTimeout)
+      .Set("unhealthy_threshold", 2)
+      .Set("healthy_threshold", 2);
+  cluster.Add("health_checks", std::move(check)).Set("ignore_health_on_host_removal", true);
 }
 
 void SetKeepalive(JsonView config, Message& cluster) {
@@ -128,6 +147,7 @@ Message BackendCluster(const Context& context, const Backend& backend) {
   DisablePanicMode(cluster);
   if (backend.upstream != nullptr) {
     SetLimits(context, backend, cluster);
+    if (backend.peer["Disconnected"] && !backend.aggregate.empty()) ProbeInstances(cluster);
     if (IsHttp2(ProtocolOf(*backend.upstream))) UseHttp2(cluster);
     if (context.kind != Kind::kProxyless || context.service["Connect"]["Native"].Bool()) {
       cluster.Set("transport_socket", OutboundTls(context, backend));

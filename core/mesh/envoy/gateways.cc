@@ -99,11 +99,12 @@ void AddTerminatingGateway(Context& context) {
       action.Set("auto_host_rewrite", true);
     }
     SetHashPolicies(backend.resolver["LoadBalancer"], action);
-    chains.push_back(InboundChain(context, backend.service, ProtocolOf(context, backend.service),
-                                  absl::StrCat("upstream.", name.name, ".", name.space, ".default.",
-                                               context.snapshot.datacenter),
-                                  "inbound/" + sni, std::move(action))
-                         .Add("filter_chain_match.server_names", sni));
+    Message chain = InboundChain(context, backend.service, ProtocolOf(context, backend.service),
+                                 absl::StrCat("upstream.", name.name, ".", name.space, ".default.",
+                                              context.snapshot.datacenter),
+                                 "inbound/" + sni, std::move(action));
+    chain.Add("filter_chain_match.server_names", sni);
+    chains.push_back(WithExtensionsOf(context, backend.service, std::move(chain)));
   }
   AddSniListeners(context, chains);
 }
@@ -141,7 +142,9 @@ std::vector<std::string> Domains(JsonView definition, int64_t port, std::set<std
 std::vector<Message> IngressChains(Context& context, JsonView entry, JsonView listener) {
   const int64_t port = listener["Port"].Count();
   const std::string protocol = listener["Protocol"].Text("tcp"), name = absl::StrCat(port);
-  const Message http = HttpFilter(HttpManager(context, "ingress_upstream_" + name, protocol, name));
+  Message manager = HttpManager(context, "ingress_upstream_" + name, protocol, name);
+  if (const JsonView hops = listener["TrustedProxyHops"]) TrustProxies(hops, manager);
+  const Message http = HttpFilter(std::move(manager));
   std::vector<Message> chains;
   Message chain, route("name", name);
   std::set<std::string> domains_taken;
@@ -158,7 +161,7 @@ std::vector<Message> IngressChains(Context& context, JsonView entry, JsonView li
     if (domains.empty()) continue;
     Message host = VirtualHost(context, upstream).Set("name", upstream.id);
     for (const std::string& domain : domains) host.Add("domains", domain);
-    ChangeHeaders(context, service, host);
+    ChangeHeaders(context, service, central::Author::kOwnerOfProxy, host);
     route.Add("virtual_hosts", std::move(host));
 
     if (service["TLS"]["SDS"]["CertResource"].Text().empty()) continue;

@@ -63,16 +63,10 @@ void SetRateLimit(JsonView limit, Message& to) {
 }
 
 // Proto3 JSON has two spellings for each field. Renames the members, but nothing inside them.
-json::object SnakeCase(const json::value* message) {
+json::object Renamed(const json::value* message) {
   json::object renamed;
-  for (const auto& [key, value] : JsonView(message).Members()) {
-    std::string name;
-    for (const char c : key) {
-      if (absl::ascii_isupper(static_cast<unsigned char>(c))) name += '_';
-      name += absl::ascii_tolower(static_cast<unsigned char>(c));
-    }
-    renamed[name] = value.Value();
-  }
+  for (const auto& [key, value] : JsonView(message).Members())
+    renamed[SnakeCase(key)] = value.Value();
   return renamed;
 }
 
@@ -83,11 +77,11 @@ void Prepend(Message& to, const char* field, Message first) {
 }
 
 Message SecureChain(const Context& context, const std::string& protocol, JsonView from) {
-  Message chain(SnakeCase(&from.Value()));
+  Message chain(Renamed(&from.Value()));
   json::array* filters = chain.json["filters"].if_array();
   if (IsHttp(protocol) && filters != nullptr && !filters->empty()) {
-    Message last(SnakeCase(&filters->back()));
-    Message manager(SnakeCase(last.json.if_contains("typed_config")));
+    Message last(Renamed(&filters->back()));
+    Message manager(Renamed(last.json.if_contains("typed_config")));
     if (absl::EndsWith(JsonView(manager.json.if_contains("@type")).Text(), kManager)) {
       Prepend(manager, "http_filters", HttpRbac(Rbac(context, context.identity, true)));
       Normalize(context, manager);
@@ -185,6 +179,14 @@ void Normalize(const Context& context, Message& manager) {
   if (from["MergeSlashes"].Bool()) manager.Set("merge_slashes", true);
 }
 
+void TrustProxies(JsonView hops, Message& manager) {
+  // With more trusted hops than any request names, Envoy keeps X-Forwarded-Proto, as Consul's
+  // gateways do, but believes no address in X-Forwarded-For.
+  constexpr int64_t kProtocolOnly = UINT32_MAX;
+  manager.Set("use_remote_address", true)
+      .Set("xff_num_trusted_hops", hops ? hops.Count() : kProtocolOnly);
+}
+
 Message TlsInspector() {
   return Extension("filters.listener.tls_inspector",
                    "filters.listener.tls_inspector.v3.TlsInspector");
@@ -237,6 +239,9 @@ Message InboundChain(Context& context, const std::string& service, const std::st
     if (const JsonView idle{action.json.if_contains("idle_timeout")}) {
       proxy.SetText("typed_config.idle_timeout", idle);
     }
+    // A former peer must not keep using its connections for the drain time.
+    if (!proxycfg::CallingPeers(context.snapshot, service).empty())
+      proxy.Set("typed_config.check_drain_close", true);
     return chain.Add("filters", NetworkRbac(context, service)).Add("filters", std::move(proxy));
   }
   // The filter denies everything, and the route overrides it. Unlike a listener, a route changes
@@ -271,7 +276,7 @@ Message InboundChain(Context& context, const std::string& service, const std::st
 
 void Secure(const Context& context, const std::string& protocol, Message& listener) {
   const json::value original = std::move(listener.json);
-  listener.json = SnakeCase(&original);
+  listener.json = Renamed(&original);
   const json::value chains = listener.json["filter_chains"];
   listener.json.erase("filter_chains");
   for (const JsonView chain : JsonView(&chains).List()) {

@@ -4,6 +4,7 @@
 #include <boost/json.hpp>
 #include <cstddef>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 
@@ -28,7 +29,9 @@ Message::Value::Value(int64_t number) : json(number) {}
 Message::Value::Value(Message message) : json(std::move(message.json)) {}
 Message::Value::Value(Duration time) {
   constexpr int64_t kSecond = 1'000'000'000;
-  const int64_t ns = std::max<int64_t>(time.count(), 0);
+  // Envoy rejects shorter and longer ones in some places, also ten times one that it is given.
+  constexpr Duration kMin = 1ms, kMax = 10 * 365 * 24h;
+  const int64_t ns = time <= Duration() ? 0 : std::clamp(time, kMin, kMax).count();
   json = Key(ns % kSecond == 0 ? absl::StrCat(ns / kSecond, "s")
                                : absl::StrFormat("%d.%09ds", ns / kSecond, ns % kSecond));
 }
@@ -92,6 +95,15 @@ Message SocketAddress(const std::string& host, int64_t port) {
 }
 
 Message Ads() { return Message("ads", Message()).Set("resource_api_version", "V3"); }
+
+std::string SnakeCase(const std::string& name) {
+  std::string result;
+  for (const char c : name) {
+    if (absl::ascii_isupper(static_cast<unsigned char>(c)) && !result.empty()) result += '_';
+    result += absl::ascii_tolower(static_cast<unsigned char>(c));
+  }
+  return result;
+}
 
 std::optional<Message> ParseMessage(absl::string_view text) {
   json::error_code error;

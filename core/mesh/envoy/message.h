@@ -26,7 +26,7 @@ class Message {
     Value(bool flag);
     Value(int number);
     Value(int64_t number);
-    Value(Duration time);  // a negative one becomes zero
+    Value(Duration time);  // zero if it is negative, else from 1 ms to ten years
     Value(Message message);
     boost::json::value json;
   };
@@ -58,6 +58,8 @@ Message Extension(absl::string_view name, absl::string_view type, Message config
 Message SocketAddress(const std::string& host, int64_t port);
 // The ConfigSource that refers to the ADS stream.
 Message Ads();
+// A name in CamelCase or lowerCamelCase, as proto3 JSON's other spelling.
+std::string SnakeCase(const std::string& name);
 // The object in the text of an escape hatch; nothing if it is not one.
 std::optional<Message> ParseMessage(absl::string_view text);
 

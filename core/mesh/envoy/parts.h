@@ -12,6 +12,7 @@
 
 #include "absl/strings/string_view.h"
 #include "core/base/time.h"
+#include "core/mesh/defaults/header_value.h"
 #include "core/mesh/defaults/name.h"
 #include "core/mesh/envoy/message.h"
 #include "core/mesh/envoy/resources.h"
@@ -48,6 +49,7 @@ struct Context {
   Kind kind = Kind::kProxyless;
   std::string identity;  // the key of the service whose certificate the proxy presents
   std::string trust_domain;
+  std::string public_listener;  // the name of a sidecar's, once it is generated
   Config out;
   std::function<void()> pause;
   size_t work = 0;  // since the last pause
@@ -66,12 +68,15 @@ struct Backend {
   std::string aggregate;     // the failover cluster that it belongs to, if any
   JsonView peer;             // the element of /v1/mesh/peers that it belongs to, if any
   std::string trust_domain;  // empty: the local one
+  bool is_remote = false;    // in another datacenter or a peer
 };
 // In the order of failover. A name may occur twice; the first counts.
 std::vector<Backend> Backends(const Context& context);
 // The cluster for the resolver node with this key, or for a prepared query.
 std::string ClusterName(const Context& context, const proxycfg::Upstream& upstream,
                         absl::string_view node);
+// The cluster of the upstream's default route; of a split, that of its largest part.
+std::string DefaultCluster(const Context& context, const proxycfg::Upstream& upstream);
 // Starts the server name and the cluster for the address at `index` of a Destination.
 std::string DestinationPrefix(size_t index);
 // The cluster of a mesh gateway for a key of Snapshot::gateways; also the suffix of server names.
@@ -123,6 +128,12 @@ Message JwtFilter(Context& context, JsonView providers);
 // The RBAC permission for a verified token of any of these elements of JWT.Providers; at least one.
 Message JwtPermission(const std::vector<JsonView>& providers);
 
+// extensions.cc
+// Adds the filters of the proxy's EnvoyExtensions to the listeners that are generated.
+void AddExtensions(Context& context);
+// Adds the access rules among a service's extensions to its filter chain in a terminating gateway.
+Message WithExtensionsOf(Context& context, const std::string& service, Message chain);
+
 // transparent.cc
 void AddOutboundListener(Context& context);
 // In permissive mode, lets plaintext for the service's own port through the public listener.
@@ -142,6 +153,8 @@ std::vector<Message> AdmittedPeers(const Context& context, const std::string& se
 
 // routes.cc
 
+// For the members `prefix` + Exact, Prefix, Suffix, Contains and Regex.
+std::optional<Message> StringMatcher(JsonView from, const std::string& prefix);
 // The matchers for the Path*, Header and Methods of a route or a permission.
 std::optional<Message> PathMatcher(JsonView http);  // StringMatcher
 Message HeaderMatcher(JsonView header);
@@ -153,7 +166,7 @@ Message Route(Context& context, const proxycfg::Upstream& upstream, JsonView def
               const std::string& next);
 Message RouteMatch(JsonView http);
 // Applies RequestHeaders and ResponseHeaders of `from` to a route, split or virtual host.
-void ChangeHeaders(Context& context, JsonView from, Message& to);
+void ChangeHeaders(Context& context, JsonView from, central::Author author, Message& to);
 void SetHashPolicies(JsonView load_balancer, Message& action);
 
 // listeners.cc
@@ -172,6 +185,8 @@ Message HttpRbac(Message rules);
 void SetRbac(Message rules, Message& to);
 // Without this, "/x/../admin" would pass a rule that denies "/admin".
 void Normalize(const Context& context, Message& manager);
+// For a gateway's listener with this TrustedProxyHops, which may be missing.
+void TrustProxies(JsonView hops, Message& manager);
 Message TlsInspector();
 // Adds a route configuration with one virtual host for all domains.
 void AddRoute(Context& context, const std::string& name, Message host);

@@ -62,6 +62,7 @@ void AddPublicListener(Context& context, const std::string& protocol) {
             "JWT");
       }
       listener->json.emplace("name", "public_listener");
+      context.public_listener = JsonView(listener->json, "name").Text();
       context.Add(context.out.listeners, *std::move(listener));
     }
     return;
@@ -83,6 +84,7 @@ void AddPublicListener(Context& context, const std::string& protocol) {
       InboundChain(context, context.identity, protocol, "public_listener",
                    "inbound/" + mesh::Name::FromKey(context.identity).Text(), std::move(action)));
   AddPermissiveChain(context, listener);
+  context.public_listener = JsonView(listener.json, "name").Text();
   SetBalance(config.Option("balance_inbound_connections"), listener);
   context.Add(context.out.listeners, std::move(listener));
 }
@@ -239,6 +241,7 @@ Config Generate(const proxycfg::Snapshot& snapshot, std::function<void()> pause)
   } else {
     AddGatewayListeners(context);
   }
+  AddExtensions(context);
   AddBackendClusters(context);
   // A mesh gateway does not terminate TLS, and a proxyless client reads files.
   if (context.kind != Kind::kProxyless && context.kind != Kind::kMeshGateway) AddSecrets(context);

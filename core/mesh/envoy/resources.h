@@ -14,6 +14,10 @@
 
 namespace konsul::envoy {
 
+// The name of the filter of a Required Lua extension, which counts as an access rule.
+inline constexpr char kRequiredLua[] = "envoy.filters.http.lua.required";
+inline constexpr char kOptionalLua[] = "envoy.filters.http.lua";
+
 // By resource name. The objects have no "@type" of their own. The parts that users wrote (escape
 // hatches) may use lowerCamelCase names and any message type.
 using Resources = std::map<std::string, boost::json::object>;

@@ -18,20 +18,6 @@
 namespace konsul::envoy {
 namespace {
 
-// For the members `prefix` + Exact, Prefix, Suffix, Contains and Regex.
-std::optional<Message> StringMatcher(JsonView from, const std::string& prefix) {
-  for (const char* kind : {"Exact", "Prefix", "Suffix", "Contains"}) {
-    const std::string text = from[prefix + kind].Text();
-    if (text.empty()) continue;
-    Message matcher(absl::AsciiStrToLower(kind), text);
-    if (from["IgnoreCase"].Bool()) matcher.Set("ignore_case", true);
-    return matcher;
-  }
-  const std::string regex = from[prefix + "Regex"].Text();
-  if (regex.empty()) return std::nullopt;
-  return Message("safe_regex.regex", regex);
-}
-
 void SetRetries(JsonView destination, Message& action) {
   std::vector<std::string> conditions;
   for (const JsonView condition : destination["RetryOn"].List())
@@ -42,27 +28,6 @@ void SetRetries(JsonView destination, Message& action) {
   for (const JsonView code : codes) action.Add("retry_policy.retriable_status_codes", code.Count());
   if (!conditions.empty()) action.Set("retry_policy.retry_on", absl::StrJoin(conditions, ","));
   action.SetCount("retry_policy.num_retries", destination["NumRetries"]);
-}
-
-// Keeps Envoy's variables, such as %DOWNSTREAM_REMOTE_ADDRESS%. Any other percent sign would make
-// Envoy reject the route, so it is escaped.
-std::string HeaderValue(const std::string& text) {
-  static const LazyRE2 kLiteral = {R"(([^%]+|%%|%[A-Z][A-Z0-9_]+(?:\([^)]*\))?(?::\d+)?%))",
-                                   RE2::Latin1};
-  static const LazyRE2 kUrlEscape = {"^%[A-F][0-9A-F]"};
-  re2::StringPiece rest(text);
-  std::string value, part;
-  while (!rest.empty()) {
-    const bool escape = RE2::PartialMatch(rest, *kUrlEscape) && !rest.starts_with("%CEL(") &&
-                        !rest.starts_with("%ACCESS_");
-    if (!escape && RE2::Consume(&rest, *kLiteral, &part)) {
-      value += part;
-    } else {
-      value += "%%";
-      rest.remove_prefix(1);
-    }
-  }
-  return value;
 }
 
 bool MayChange(Context& context, const std::string& header) {
@@ -80,8 +45,11 @@ Message RouteMatch(JsonView http) {
     match.Set("safe_regex.regex", any_case ? "(?i)" + regex : regex);
   } else if (!http["PathExact"].Text().empty()) {
     match.SetText("path", http["PathExact"]);
+  } else if (std::string prefix = http["PathPrefix"].Text("/"); http["Segments"].IsTrue()) {
+    prefix.erase(prefix.find_last_not_of('/') + 1);
+    match.Set(prefix.empty() ? "prefix" : "path_separated_prefix", prefix.empty() ? "/" : prefix);
   } else {
-    match.Set("prefix", http["PathPrefix"].Text("/"));
+    match.Set("prefix", prefix);
   }
   if (any_case) match.Set("case_sensitive", false);
   for (const JsonView header : http["Header"].List()) match.Add("headers", HeaderMatcher(header));
@@ -106,7 +74,7 @@ Message Route(Context& context, const proxycfg::Upstream& upstream, JsonView def
     const std::string resolver = split["NextNode"].Text();
     Message cluster =
         Message("name", ClusterName(context, upstream, resolver)).Set("weight", weight);
-    ChangeHeaders(context, split["Definition"], cluster);
+    ChangeHeaders(context, split["Definition"], central::Author::kUpstream, cluster);
     action.Add("weighted_clusters.clusters", std::move(cluster));
     // A route has one timeout for all its splits.
     const JsonView own = nodes[resolver]["Resolver"]["RequestTimeout"];
@@ -122,8 +90,21 @@ Message Route(Context& context, const proxycfg::Upstream& upstream, JsonView def
   SetHashPolicies(node["LoadBalancer"], action);
   Message route("match", RouteMatch(definition["Match"]["HTTP"]));
   route.Set("route", std::move(action));
-  ChangeHeaders(context, destination, route);
+  ChangeHeaders(context, destination, central::Author::kUpstream, route);
   return route;
+}
+
+std::optional<Message> StringMatcher(JsonView from, const std::string& prefix) {
+  for (const char* kind : {"Exact", "Prefix", "Suffix", "Contains"}) {
+    const std::string text = from[prefix + kind].Text();
+    if (text.empty()) continue;
+    Message matcher(absl::AsciiStrToLower(kind), text);
+    if (from["IgnoreCase"].Bool()) matcher.Set("ignore_case", true);
+    return matcher;
+  }
+  const std::string regex = from[prefix + "Regex"].Text();
+  if (regex.empty()) return std::nullopt;
+  return Message("safe_regex.regex", regex);
 }
 
 std::optional<Message> PathMatcher(JsonView http) { return StringMatcher(http, "Path"); }
@@ -144,14 +125,15 @@ Message MethodMatcher(JsonView methods) {
   return Message("name", ":method").Set("string_match.safe_regex.regex", absl::StrJoin(names, "|"));
 }
 
-void ChangeHeaders(Context& context, JsonView from, Message& to) {
+void ChangeHeaders(Context& context, JsonView from, central::Author author, Message& to) {
   for (const std::string side : {"Request", "Response"}) {
     const JsonView changes = from[side + "Headers"];
     const std::string field = absl::AsciiStrToLower(side) + "_headers_to_";
     for (const std::string how : {"Add", "Set"}) {
       for (const auto& [name, value] : changes[how].Members()) {
         if (!MayChange(context, name)) continue;
-        Message option = Message("header.key", name).Set("header.value", HeaderValue(value.Text()));
+        Message option("header.key", name);
+        option.Set("header.value", central::ReadHeaderValue(value.TextView(), author).format);
         if (how == "Set") option.Set("append_action", "OVERWRITE_IF_EXISTS_OR_ADD");
         to.Add(field + "add", std::move(option));
       }

@@ -196,13 +196,17 @@ Message InlineTls(Context& context, const std::vector<JsonView>& blocks,
         .SetText("TLSMaxVersion", block["MaxVersion"]);
     if (block["CipherSuites"]) parameters.json["CipherSuites"] = block["CipherSuites"].Value();
     for (const JsonView each : block["Certificates"].List()) {
-      const std::string name = SecretName("inline", each["Name"].Text());
+      const bool in_files = each["Kind"].TextView() == "file-system-certificate";
+      const std::string name = SecretName(in_files ? "file" : "inline", each["Name"].Text());
       if (!each["PrivateKey"] || !names.insert(name).second) continue;
       common.Add("tls_certificate_sds_secret_configs", Secret(name));
+      const auto source = [&](JsonView from) {
+        return in_files ? Message("filename", from.Text()) : Message("inline_string", Pem(from));
+      };
       context.out.secrets[name] =
           Message("name", name)
-              .Set("tls_certificate.certificate_chain.inline_string", Pem(each["Certificate"]))
-              .Set("tls_certificate.private_key.inline_string", Pem(each["PrivateKey"]))
+              .Set("tls_certificate.certificate_chain", source(each["Certificate"]))
+              .Set("tls_certificate.private_key", source(each["PrivateKey"]))
               .json;
     }
   }

@@ -165,8 +165,9 @@ void Proxy::AddTerminatingGateway(const std::string& name, Draft& draft) {
   for (const JsonView row : JsonView(rows.get()).List()) {
     if (row["GatewayKind"].Text() != "terminating-gateway") continue;
     std::string service = mesh::Name::Of(row["Service"]).Key();
-    const Json config =
-        Optional({mesh::Name::Of(row["Service"]).Target("/v1/mesh/service-config/")}, draft);
+    const Json config = Optional(
+        {mesh::Name::Of(row["Service"]).Target("/v1/mesh/service-config/", {{"extensions", ""}})},
+        draft);
     if (config == nullptr) continue;
     AddServiceConfig(service, config, draft);
     // One service for which the token lacks service:write does not affect the others.

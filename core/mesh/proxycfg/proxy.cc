@@ -18,6 +18,7 @@
 #include "core/base/mutation.h"
 #include "core/http/message.h"
 #include "core/http/uri.h"
+#include "core/mesh/defaults/extension.h"
 #include "core/mesh/defaults/merge.h"
 #include "core/mesh/proxycfg/content.h"
 #include "core/mesh/proxycfg/snapshot.h"
@@ -60,19 +61,23 @@ std::string IdOf(const json::object& upstream) {
   return id;
 }
 
-// Local config entries do not apply to a peer's service, so its chain has just one target.
-Json PeerChain(JsonView upstream, JsonView peers) {
-  const mesh::Name name = mesh::Name::OfUpstream(upstream);
-  std::string protocol = upstream["Config"].Option("protocol").Text();
+// The element of a peer's Imported in /v1/mesh/peers.
+JsonView ImportOf(const mesh::Name& name, JsonView peers) {
   for (const JsonView peer : peers.List()) {
     if (peer["Name"].Text() != name.peer) continue;
     for (const JsonView each : peer["Imported"].List()) {
-      if (protocol.empty() && absl::EqualsIgnoreCase(each["Name"].TextView(), name.name) &&
+      if (absl::EqualsIgnoreCase(each["Name"].TextView(), name.name) &&
           each["Namespace"].Text("default") == name.space) {
-        protocol = each["Protocol"].Text();
+        return each;
       }
     }
   }
+  return {};
+}
+
+// The chain of a peer's service that has no routing. Local config entries do not apply to it.
+Json PeerChain(JsonView upstream, const std::string& protocol) {
+  const mesh::Name name = mesh::Name::OfUpstream(upstream);
   const std::string id = absl::StrCat(name.name, ".", name.space, ".", name.peer, ".external");
   json::object chain = {{"Default", true}, {"Protocol", protocol}, {"StartNode", id}};
   chain["Nodes"].emplace_object()[id].emplace_object()["Resolver"].emplace_object()["Target"] = id;
@@ -199,6 +204,7 @@ bool Proxy::AddService(const Json& registration, Draft& draft) {
                       json::string(JsonView(registered, "Namespace").Text(identity_.name_space)));
     AddUpstream(id, definition, draft);
   }
+  if (JsonView(config.get())["EnvoyExtensions"]) AddExtensions(own, config, draft);
   if (kind == "api-gateway") AddApiGateway(name, draft);
   if (kind == "ingress-gateway") AddIngressGateway(name, draft);
   if (kind == "terminating-gateway") AddTerminatingGateway(name, draft);
@@ -292,6 +298,21 @@ void Proxy::AddServiceConfig(const std::string& name, const Json& config, Draft&
   if (JsonView(*config)["ExportedTo"]) AddPeers(draft);
 }
 
+void Proxy::AddExtensions(const mesh::Name& own, const Json& config, Draft& draft) {
+  draft.snapshot.entries["service-config/" + own.Key()] = config;
+  for (const JsonView each : JsonView(*config)["EnvoyExtensions"].List()) {
+    const central::Extension extension{each};
+    const mesh::Name name = mesh::Name::FromKey(extension.AuthorizerKey(own.space));
+    const std::string id = extension.UpstreamId(own.space);
+    const bool applies = extension.ProxyType() == JsonView(*draft.snapshot.service)["Kind"].Text();
+    if (!applies || name.name.empty() || draft.routes.contains(id)) continue;
+    json::object definition = {{"DestinationName", name.name},
+                               {"DestinationNamespace", name.space}};
+    if (extension.UsesGrpc()) definition["Config"] = json::object{{"protocol", "grpc"}};
+    AddUpstream(id, definition, draft);
+  }
+}
+
 std::set<std::string> Proxy::NamespacesOf(Draft& draft) {
   std::set<std::string> names = {JsonView(*draft.snapshot.service)["Namespace"].Text("default")};
   const Json list = Optional({"/v1/namespaces"}, draft);
@@ -319,14 +340,7 @@ void Proxy::AddUpstream(const std::string& id, const json::object& definition, D
       central::SetIfAny(defined, "ResolvedDatacenter", JsonView(*result)["Datacenter"].Value());
     }
   } else if (!JsonView(definition, "DestinationPeer").IsEmpty()) {
-    watch = Use({kPeersPath});
-    route.upstream.chain = PeerChain(JsonView(json::value(definition)), AddPeers(draft));
-    if (const auto old = routes_.find(id);
-        old != routes_.end() &&
-        JsonView(old->second.upstream.chain.get()).Value() == *route.upstream.chain) {
-      route.upstream.chain = old->second.upstream.chain;
-    }
-    AddTargets(route, false, false, draft);
+    watch = AddPeerChain(JsonView(json::value(definition)), route, draft);
   } else {
     watch = Use({central::ChainTarget(definition), Format::kChain});
     route.upstream.chain = JsonOf(*watch);
@@ -362,6 +376,28 @@ void Proxy::AddUpstream(const std::string& id, const json::object& definition, D
   draft.snapshot.upstreams.push_back(route.upstream);
   draft.feeds.insert(draft.feeds.end(), route.feeds.begin(), route.feeds.end());
   draft.routes.emplace(id, std::move(route));
+}
+
+Proxy::WatchPtr Proxy::AddPeerChain(JsonView upstream, Route& route, Draft& draft) {
+  WatchPtr watch = Use({kPeersPath});
+  const JsonView imported = ImportOf(mesh::Name::OfUpstream(upstream), AddPeers(draft));
+  const std::string protocol =
+      upstream["Config"].Option("protocol").Text(imported["Protocol"].Text());
+  Json& chain = route.upstream.chain;
+  if (imported["Routed"].IsTrue()) {
+    json::object overridden = upstream.Object();
+    overridden["Config"] = upstream["Config"].Object();
+    overridden["Config"].get_object()["protocol"] = protocol;
+    watch = Use({central::ChainTarget(overridden), Format::kChain});
+    chain = JsonOf(*watch);
+  } else {
+    chain = PeerChain(upstream, protocol);
+    const auto old = routes_.find(route.upstream.id);
+    if (old != routes_.end() && JsonView(old->second.upstream.chain.get()).Value() == *chain)
+      chain = old->second.upstream.chain;
+  }
+  if (chain != nullptr) AddTargets(route, false, false, draft);
+  return watch;
 }
 
 void Proxy::AddTargets(Route& route, bool plain, bool merged, Draft& draft) {

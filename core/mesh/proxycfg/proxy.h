@@ -95,6 +95,8 @@ class Proxy final : public Watch::User {
   WatchPtr IntentionsOf(const std::string& name);
   void AddEntry(absl::string_view kind, absl::string_view name, Draft& draft);
   void AddUpstream(const std::string& id, const boost::json::object& definition, Draft& draft);
+  // Sets the chain of a peer's service, once it is known. Returns the watch that it comes from.
+  WatchPtr AddPeerChain(record::JsonView upstream, Route& route, Draft& draft);
   void AddTargets(Route& route, bool plain, bool merged, Draft& draft);
   Feed FeedOf(std::string key, absl::string_view path, const mesh::Name& name,
               const boost::json::object& subset, const std::string& datacenter,
@@ -106,6 +108,8 @@ class Proxy final : public Watch::User {
   // Adds the list of peers to the snapshot, and returns it.
   record::JsonView AddPeers(Draft& draft);
   void AddServiceConfig(const std::string& name, const Json& config, Draft& draft);
+  // Adds the configuration that has them, and an upstream for each authorizer in the mesh.
+  void AddExtensions(const mesh::Name& own, const Json& config, Draft& draft);
   // Those in which the token has permissions, with the proxy's own.
   std::set<std::string> NamespacesOf(Draft& draft);
   // The JSON of a watch that may lag behind; null while there is none.

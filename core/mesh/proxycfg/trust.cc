@@ -40,14 +40,17 @@ Path PathTo(const Snapshot& snapshot, JsonView target) {
     }
     path.trust_domain = path.peer["TrustDomain"].Text("unknown.invalid");
     path.datacenter = path.peer["Datacenter"].Text("unknown");
-    path.sni = absl::AsciiStrToLower(absl::StrCat(name.name, ".", name.space, ".", path.datacenter,
-                                                  ".internal.", path.trust_domain));
+    const std::string subset = target["ServiceSubset"].Text();
+    path.sni = absl::AsciiStrToLower(absl::StrCat(subset, subset.empty() ? "" : ".", name.name, ".",
+                                                  name.space, ".", path.datacenter, ".internal.",
+                                                  path.trust_domain));
     // A peer without gateways is dialed directly.
     const auto gateways = snapshot.gateways.find(GatewaysKey(name.peer));
     const bool has_any = gateways != snapshot.gateways.end() && !gateways->second->empty();
     path.gateways = has_any ? gateways->first : "";
   }
-  if (path.wan && mode == "local") {
+  const bool is_direct = !name.peer.empty() && path.gateways.empty();
+  if (path.wan && mode == "local" && !is_direct) {
     path.gateways = snapshot.datacenter;
     path.wan = false;
   }

@@ -74,7 +74,7 @@ void WriteStream(const Stream& stream, JsonWriter& out) {
   out.Key("Types");
   out.BeginArray();
   for (const Type type : kTypes) {
-    const Peer::Status status = stream.peer.StatusOf(type);
+    const Peer::Status status = stream.StatusOf(type);
     if (!status.requested) continue;
     out.BeginObject();
     out.Add("Type", kTypeNames[type]);

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Writes schema.txt and testdata/messages.jsonl (docs/reference/xds.md).
 
-    pip install xds-protos==1.85.0 && python core/mesh/xds/make_schema.py
+    pip install xds-protos==1.86.1 && python core/mesh/xds/make_schema.py
 
 The names, numbers and types come from the descriptors in xds-protos: the Envoy and xDS APIs,
 (c) the Envoy Project Authors and the CNCF xDS authors, Apache License 2.0.

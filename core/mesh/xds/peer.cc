@@ -93,12 +93,14 @@ void Peer::Answer(Type type, const Request& request) {
     if (is_answered(*it) && request.error) {
       entry.state = isolates && count > 1 ? State::kSuspect : State::kRejected;
       entry.withheld = isolates;
+      entry.alone = count == 1;
       if (entry.state == State::kRejected) entry.error = error;
       entry.warm = true;
     } else if (entry.state == State::kPending && entry.nonce <= nonce) {
       // Envoy may answer only the last of several responses.
       entry.state = State::kAccepted;
       entry.accepted = entry.sent;
+      entry.certain = true;
       entry.error.clear();
       entry.warm = entry.version != kUnknown;
     }
@@ -187,8 +189,14 @@ std::vector<Peer::Change> Peer::Changes(Type type, Round& round) {
       if (subscription.Covers(name)) changes.push_back({name, resource});
       continue;
     }
-    it->second.gone = Instant::Never();
-    if (it->second.version != resource->version) changes.push_back({name, resource});
+    Entry& entry = it->second;
+    entry.gone = Instant::Never();
+    if (entry.version != resource->version) {
+      changes.push_back({name, resource});
+    } else if (entry.nonce == 0) {  // the client has it from an earlier stream
+      entry.accepted = resource;
+      entry.certain = true;
+    }
   }
   const std::string* suspect = nullptr;
   subscription.settled = true;
@@ -258,15 +266,16 @@ Response Peer::Stage(Type type, const std::vector<Change>& changes, Instant now)
   Response response{.type = type, .nonce = ++nonce_};
   for (const auto& [name, resource] : changes) {
     Entry& entry = subscription.entries[name];
+    const bool is_undecided = entry.state == State::kPending || entry.state == State::kSuspect;
+    if (is_undecided && entry.sent != resource) entry.certain = false;
+    entry.sent = resource;
     entry.state = State::kPending;
     entry.withheld = false;
     entry.version = resource == nullptr ? kRemoved : resource->version;
     entry.nonce = response.nonce;
-    if (complete) {
-      entry.sent = resource;
-    } else if (resource == nullptr) {
+    if (!complete && resource == nullptr) {
       response.removed.push_back(name);
-    } else {
+    } else if (!complete) {
       response.resources.push_back({name, resource->version, resource->bytes});
     }
     if (resource == nullptr || (type != Type::kCluster && type != Type::kListener)) continue;
@@ -297,6 +306,23 @@ Response Peer::Stage(Type type, const std::vector<Change>& changes, Instant now)
   subscription.sent_at = now;
   subscription.due_since = Instant::Never();
   return response;
+}
+
+std::vector<Peer::Rejected> Peer::RejectedOf(Type type) const {
+  std::vector<Rejected> rejected;
+  for (const auto& [name, entry] : subscriptions_[type].entries) {
+    if (entry.state != Entry::State::kRejected || !entry.alone || entry.sent == nullptr) continue;
+    rejected.push_back({name, entry.error, entry.sent->version, entry.nonce,
+                        entry.certain ? entry.accepted.get() : nullptr});
+  }
+  return rejected;
+}
+
+bool Peer::HasAccepted(Type type, absl::string_view name, uint64_t version) const {
+  const auto& entries = subscriptions_[type].entries;
+  const auto found = entries.find(name);
+  return found != entries.end() && found->second.state == Entry::State::kAccepted &&
+         found->second.accepted != nullptr && found->second.accepted->version == version;
 }
 
 size_t Peer::NameBytes() const {

@@ -42,6 +42,14 @@ class Peer {
     std::string error;                // of a resource that is still rejected
   };
 
+  // A resource that the client has rejected by itself. It points into the Peer.
+  struct Rejected {
+    const std::string& name;
+    const std::string& error;
+    uint64_t version, nonce;
+    const Resource* accepted;  // the version that the client keeps; null if that is not known
+  };
+
   // Nonces count up from `nonce`. It should be random: Envoy may repeat those of a previous stream.
   Peer(Protocol protocol, uint64_t nonce) : protocol_(protocol), nonce_(nonce) {}
 
@@ -52,6 +60,8 @@ class Peer {
                absl::FunctionRef<void(const Response&)> send);
 
   Status StatusOf(Type type) const;
+  std::vector<Rejected> RejectedOf(Type type) const;
+  bool HasAccepted(Type type, absl::string_view name, uint64_t version) const;
   // The memory of the names that the client has sent.
   size_t NameBytes() const;
 
@@ -70,10 +80,12 @@ class Peer {
     State state = State::kAccepted;
     bool warm = false;      // it was answered since its cluster or listener was last sent
     bool withheld = false;  // complete responses have `accepted` in place of `sent`
+    bool alone = false;     // it was the only change in the response that was rejected
+    bool certain = false;   // the client has `accepted`, and no later version
     uint64_t version = kUnknown;
     uint64_t nonce = 0;
-    Instant gone = Instant::Never();                 // when the proxy's configuration lost it
-    std::shared_ptr<const Resource> sent, accepted;  // only for complete responses
+    Instant gone = Instant::Never();  // when the proxy's configuration lost it
+    std::shared_ptr<const Resource> sent, accepted;
     std::string error;
   };
   struct Subscription {

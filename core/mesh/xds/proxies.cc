@@ -57,6 +57,12 @@ absl::Status TooManyStreams() {
 
 }  // namespace
 
+Peer::Status Stream::StatusOf(Type type) const {
+  Peer::Status status = peer.StatusOf(type);
+  if (std::string error = guard.ErrorOf(type); !error.empty()) status.error = std::move(error);
+  return status;
+}
+
 absl::string_view Stream::State() const {
   if (config.snapshot() == nullptr) return "waiting";
   if (rejections && !rejections->empty()) return "rejected";
@@ -158,10 +164,13 @@ absl::StatusOr<Instant> Proxies::Step(Stream& stream) {
   Instant next = Instant::Never();
   if (stream.config.snapshot() != nullptr) {
     if (!stream.transport->congested()) {
-      next = stream.peer.Push(stream.config.resources(), now, [&](const Response& response) {
+      const bool is_ingress = stream.kind == "api-gateway" || stream.kind == "ingress-gateway";
+      const Resources& resources =
+          stream.guard.Review(stream.peer, stream.config.resources(), is_ingress, now, next);
+      next = std::min(next, stream.peer.Push(resources, now, [&](const Response& response) {
         ++responses_[response.type];
         stream.transport->Send(Serialize(stream.protocol, response));
-      });
+      }));
     }
     UpdateRejections(stream);
   }
@@ -274,11 +283,13 @@ void Proxies::UpdateRejections(Stream& stream) {
   }
   bool pending = false;
   for (const Type type : kTypes) {
-    Peer::Status status = stream.peer.StatusOf(type);
+    Peer::Status status = stream.StatusOf(type);
     pending = pending || status.pending;
     if (status.error.empty()) continue;
     current.push_back({std::string(kTypeNames[type]), std::move(status.error)});
   }
+  if (std::string denied = stream.guard.Denied(); !denied.empty())
+    current.push_back({kDenied, std::move(denied)});
   if (stream.rejections ? *stream.rejections == current : pending && current.empty()) return;
   const std::vector<Rejection> before = stream.rejections.value_or(std::vector<Rejection>());
   for (const Rejection& each : current) {

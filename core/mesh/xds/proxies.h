@@ -20,6 +20,7 @@
 #include "core/fiber/scheduler.h"
 #include "core/http/message.h"
 #include "core/mesh/proxycfg/manager.h"
+#include "core/mesh/xds/guard.h"
 #include "core/mesh/xds/messages.h"
 #include "core/mesh/xds/peer.h"
 #include "core/mesh/xds/report.h"
@@ -33,6 +34,8 @@ namespace konsul::xds {
 struct Stream {
   // "waiting", "pending", "synced" or "rejected".
   absl::string_view State() const;
+  // That of `peer`, in which a resource that `guard` has replaced still counts as rejected.
+  Peer::Status StatusOf(Type type) const;
 
   const uint64_t number;
   const std::shared_ptr<Transport> transport;
@@ -55,6 +58,7 @@ struct Stream {
   bool authorized = false;  // its token has service:write on `service`
   std::string owner = {};   // `name_space` when it became authorized
   ProxyConfig config = {};
+  Guard guard = {};
   std::optional<std::vector<Rejection>> rejections = {};  // nothing until the client has answered
 };
 

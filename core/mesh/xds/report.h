@@ -23,6 +23,9 @@ namespace konsul::xds {
 
 inline constexpr absl::string_view kReportPath = "/v1/internal/connect/rejections";
 
+// The type of the rejection that says which traffic is denied because of the others.
+inline constexpr char kDenied[] = "denied";
+
 struct Rejection {
   std::string type;
   std::string message;
@@ -32,7 +35,8 @@ struct Rejection {
     return record::List(
         Field("Type", &Rejection::type, 0)
             .About("CDS, EDS, LDS, RDS or SDS; config if Konsul could not generate a resource; "
-                   "unsupported if the built-in proxy lacks a feature."),
+                   "unsupported if the built-in proxy lacks a feature; denied for the traffic that "
+                   "is denied because a rejected update restricts access."),
         Field("Message", &Rejection::message, 1));
   }
   friend bool operator==(const Rejection&, const Rejection&) = default;

@@ -29,13 +29,6 @@ namespace {
 constexpr size_t kBytesPerSlice = 64 << 10;  // of JSON, between two yields
 constexpr size_t kSweepSlack = 64;
 
-absl::StatusOr<Resource> EncodeResource(Type type, const boost::json::value& json) {
-  KONSUL_ASSIGN_OR_RETURN(std::string bytes, Encode(MessageOf(type), json));
-  bytes.shrink_to_fit();
-  const uint64_t version = HashContent(bytes) | uint64_t{1} << 63;
-  return Resource{std::move(bytes), version};
-}
-
 void FindDependents(const boost::json::value& json, std::vector<std::string>& names) {
   if (json.is_array()) {
     for (const boost::json::value& item : json.get_array()) FindDependents(item, names);
@@ -60,6 +53,13 @@ bool SameContent(const envoy::Assignment& a, const envoy::Assignment& b) {
 }
 
 }  // namespace
+
+absl::StatusOr<Resource> EncodeResource(Type type, const boost::json::value& json) {
+  KONSUL_ASSIGN_OR_RETURN(std::string bytes, Encode(MessageOf(type), json));
+  bytes.shrink_to_fit();
+  const uint64_t version = HashContent(bytes) | uint64_t{1} << 63;
+  return Resource{std::move(bytes), version};
+}
 
 std::shared_ptr<const Resource> EndpointCache::Get(const envoy::Assignment& assignment) {
   auto [it, end] = entries_.equal_range(assignment.cluster);

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "core/fiber/scheduler.h"
 #include "core/mesh/envoy/resources.h"
 #include "core/mesh/proxycfg/snapshot.h"
@@ -28,6 +29,9 @@ struct Resource {
 };
 using ResourceMap = std::map<std::string, std::shared_ptr<const Resource>>;  // by name
 using Resources = ByType<ResourceMap>;
+
+// Sets only `bytes` and `version`. InvalidArgument if `json` is no such resource. Never suspends.
+absl::StatusOr<Resource> EncodeResource(Type type, const boost::json::value& json);
 
 // Shares encoded endpoints between streams, for as long as one of them uses them. Entries match by
 // content, so a stream gets only what its own token could read. Never suspends.

@@ -1943,6 +1943,9 @@ type Peering struct {
 		LastReceive      string   `json:"LastReceive,omitzero"`
 		LastSend         string   `json:"LastSend,omitzero"`
 	} `json:"StreamStatus"`
+
+	// TokenExpirationTime Of the unused token.
+	TokenExpirationTime string `json:"TokenExpirationTime,omitzero"`
 }
 
 // PeeringState defines model for Peering.State.

@@ -16,6 +16,8 @@ export interface components {
             PeerID?: string;
             PeerServerAddresses?: string[];
             PeerCAPems?: string[];
+            /** Of the unused token. */
+            TokenExpirationTime?: string;
             StreamStatus: {
                 ImportedServices?: string[];
                 ExportedServices?: string[];

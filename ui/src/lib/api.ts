@@ -78,6 +78,8 @@ export interface ApiResponse<T> {
   index: number;
   /** Whether ACLs removed results. */
   filtered: boolean;
+  /** The Konsul-Warning headers. */
+  warnings: string[];
   headers: Headers;
 }
 
@@ -144,7 +146,9 @@ export async function request<T>(
     throw new ApiError(502, 'The response is not JSON. Check any proxy in front of the agent.');
   }
   const filtered = headers.get('X-Consul-Results-Filtered-By-ACLs') === 'true';
-  return { data: data as T, status, index, filtered, headers };
+  // The browser joins them with commas. Each ends with a period.
+  const warnings = headers.get('Konsul-Warning')?.split(/(?<=\.), /) ?? [];
+  return { data: data as T, status, index, filtered, warnings, headers };
 }
 
 const call =

@@ -14,6 +14,8 @@ export interface Snapshot<T> {
   stale: boolean;
   /** ACLs removed results from the last HTTP response. */
   filtered: boolean;
+  /** Those of the last HTTP response. */
+  warnings?: string[];
   index: number;
 }
 
@@ -111,8 +113,9 @@ export function follow<T>(
   async function read(signal: AbortSignal) {
     const get = async (stale: boolean) => {
       const options = { signal, token, local: true };
-      const { data, index, filtered } = await request<T>(apiPath(path, { stale }), options);
-      const result = { data, index, filtered, stale };
+      const response = await request<T>(apiPath(path, { stale }), options);
+      const { data, index, filtered, warnings } = response;
+      const result = { data, index, filtered, warnings, stale };
       const all = data as { Items: unknown[]; Next: string };
       while (allPages && all.Next) {
         const page = await request<typeof all>(apiPath(path, { stale, cursor: all.Next }), options);

@@ -27,6 +27,8 @@ class Peering(TypedDict):
     PeerID: NotRequired[str]
     PeerServerAddresses: NotRequired[list[str]]
     PeerCAPems: NotRequired[list[str]]
+    TokenExpirationTime: NotRequired[str]
+    """Of the unused token."""
     StreamStatus: PeeringStreamStatus
     Remote: PeeringRemote
     CreateIndex: NotRequired[int]

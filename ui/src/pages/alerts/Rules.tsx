@@ -45,6 +45,10 @@ const TYPES: Record<string, RuleType> = {
   },
   'replica-lag': { fires: 'Replicas that are not passing. Default: 1.', unit: ' replica(s)' },
   anomaly: { fires: '1 for all anomalies, 2 for critical ones.', levels: ['All', 'Critical only'] },
+  'proxy-rejection': {
+    fires: '1 if a proxy rejects its configuration, 2 only if it then denies traffic.',
+    levels: ['All', 'Denials only'],
+  },
   remediation: {
     fires: '1 for all runs, 2 for failures and approvals.',
     levels: ['All', 'Failures and approvals'],

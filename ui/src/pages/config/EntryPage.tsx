@@ -17,7 +17,16 @@ import {
   toast,
   type Column,
 } from '../../components';
-import { api, apiPath, href, navigate, useAction, useDenial, type Needs } from '../../lib';
+import {
+  api,
+  apiPath,
+  href,
+  navigate,
+  useAction,
+  useDenial,
+  useFetch,
+  type Needs,
+} from '../../lib';
 import { nameText } from '../mesh/name';
 import { useEntryDraft } from './draft';
 import { entryHref, entryNeeds, entryPath, isMet, KINDS, toText, type Condition } from './model';
@@ -51,6 +60,21 @@ const CONDITIONS: Column<Condition>[] = [
   },
   { header: 'Message', cell: (c) => c.Message },
 ];
+
+/** Loads them by itself, because live updates have no headers. */
+function Warnings({ path }: { path: string }) {
+  const { warnings } = useFetch(path);
+  if (!warnings?.length) return null;
+  return (
+    <Notice tone="warning" title="Part of this entry does not work as written.">
+      <ul>
+        {warnings.map((each) => (
+          <li key={each}>{each}</li>
+        ))}
+      </ul>
+    </Notice>
+  );
+}
 
 function DeleteDialog({
   kind,
@@ -168,6 +192,7 @@ export function EntryPage({ kind, name, ns }: Props) {
           )
         }
       />
+      {stored && <Warnings key={stored.ModifyIndex} path={entryPath(kind, name, ns)} />}
       {!!conditions?.length && (
         <Card title="Status" flush>
           <Table

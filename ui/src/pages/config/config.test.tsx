@@ -54,6 +54,13 @@ it('overwrites with the hidden key of the version that was edited', async () => 
   ]);
 });
 
+it('shows the warnings about an entry', async () => {
+  mockApi({ [PATH]: reply(200, STORED, { 'Konsul-Warning': 'A, or b, is unused., C is too.' }) });
+  open();
+  await screen.findByText('A, or b, is unused.');
+  screen.getByText('C is too.');
+});
+
 it('reveals the key in a draft', async () => {
   const { user } = open();
   const editor = await findEditor('Config entry');

@@ -63,6 +63,10 @@ export const KINDS = new Map<string, [about: string, starter: Partial<Entry>]>(
       'A certificate and private key for an API gateway, in PEM with \\n between lines.',
       { Certificate: '', PrivateKey: '' },
     ],
+    'file-system-certificate': [
+      "The paths of a certificate and private key on an API gateway's machine.",
+      { Certificate: '/etc/tls/site.crt', PrivateKey: '/etc/tls/site.key' },
+    ],
     'jwt-provider': [
       'An issuer of the JWTs that intentions require.',
       {

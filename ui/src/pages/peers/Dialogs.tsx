@@ -6,16 +6,21 @@ import {
   Failure,
   Form,
   Modal,
+  Notice,
   TextArea,
   TextField,
   toast,
 } from '../../components';
-import { api, href, navigate, useAction } from '../../lib';
+import { api, href, navigate, request, useAction, type ApiResponse } from '../../lib';
 
 export interface DialogProps {
   /** The name of an existing peering, or empty. */
   peer: string;
   onClose: () => void;
+}
+
+interface Token {
+  PeeringToken: string;
 }
 
 export const peeringPath = (name: string) => `/v1/peering/${encodeURIComponent(name)}`;
@@ -25,15 +30,14 @@ const NAME = { label: 'Peer name', hint: 'Your name for the other cluster.', req
 export function TokenDialog({ peer, onClose }: DialogProps) {
   const [name, setName] = useState(peer);
   const [addresses, setAddresses] = useState('');
-  const [token, setToken] = useState('');
+  const [made, setMade] = useState<ApiResponse<Token>>();
+  const token = made?.data.PeeringToken;
   const generate = useAction(async () => {
     const json = {
       PeerName: name.trim(),
       ServerExternalAddresses: addresses.match(/[^\s,]+/g) ?? [],
     };
-    setToken(
-      (await api.post<{ PeeringToken: string }>('/v1/peering/token', { json })).PeeringToken,
-    );
+    setMade(await request<Token>('/v1/peering/token', { method: 'POST', json }));
   });
   return (
     <Modal title="Generate peering token" onClose={onClose}>
@@ -42,8 +46,13 @@ export function TokenDialog({ peer, onClose }: DialogProps) {
           <>
             <p>
               In <strong>{name}</strong>, choose Establish peering and paste this token. It is a
-              secret, works once, and is not shown again.
+              secret, works once within seven days, and is not shown again.
             </p>
+            {made.warnings.map((each) => (
+              <Notice key={each} tone="warning">
+                {each}
+              </Notice>
+            ))}
             <CodeBlock label="peering token" text={token} />
           </>
         ) : (
