@@ -55,6 +55,7 @@ require (
 	k8s.io/utils v0.0.0-20261209134722-0fdc4ec4e9cd
 	konsul.io/sdk/go v0.0.0
 	sigs.k8s.io/controller-runtime v0.25.3
+	sigs.k8s.io/gateway-api v1.6.3
 )
 
 replace konsul.io/sdk/go => ../../sdk/go

@@ -276,7 +276,8 @@ class Pod(threading.Thread):
                     print("kubelet:", error, file=log)
         deadline = time.time() + self.spec["terminationGracePeriodSeconds"]
         for container in self.init + self.main:  # Sidecars' hooks do not wait for the main containers.
-            if (hook := container.spec.get("lifecycle", {}).get("preStop")) and container.running():
+            hook = container.spec.get("lifecycle", {}).get("preStop", {})
+            if "exec" in hook and container.running():
                 with contextlib.suppress(subprocess.TimeoutExpired):
                     container.execute(*hook["exec"]["command"])
         for container in reversed(self.init + self.main):

@@ -306,11 +306,12 @@ class Mesh(kube.Case):
                     )
         for host in (*hosts, f"{api.sandbox.ip}:8080", f"{api.sandbox.ip}:20300"):
             self.assertFalse(curl(namesake, host), host)
-        resolved = namesake.container("app").execute(
-            "getent", "ahostsv4", "api.bank.svc"
-        )
-        self.assertIn(
-            api.sandbox.ip, resolved.stdout, "cluster DNS works through the agent"
+        # The name resolves once the pod is ready, which follows its health in the mesh.
+        lookup = ("getent", "ahostsv4", "api.bank.svc")
+        wait(
+            lambda: api.sandbox.ip in namesake.container("app").execute(*lookup).stdout,
+            "cluster DNS through the agent",
+            30,
         )
         self.assertEqual([each.restarts for each in api.init], [0] * 4)
 

@@ -17,8 +17,14 @@ injectionNamespaces: []
 
 # Whether injected proxies are transparent, unless a pod or its namespace says otherwise.
 transparentProxy: false
-# Define and reconcile the custom resources of consul-k8s, which must not be installed.
+# Define and reconcile the custom resources of consul-k8s, which must not be installed, and inject the
+# pods that are annotated for it.
 consulResources: false
+# The Secrets in clusterNamespaces that a PeeringAcceptor may write and a PeeringDialer may read.
+peeringSecrets: [peering-token]
+# Existing namespaces in which Gateways may run. The operator can read their Secrets. This needs the CRDs
+# of the Gateway API.
+gatewayNamespaces: []
 
 # Warn only reports writes that the operator should not make. Its ServiceAccount then equals cluster-admin.
 admissionPolicy: Deny

@@ -2,6 +2,7 @@ package v1alpha1
 
 import (
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -46,6 +47,10 @@ type KonsulClusterSpec struct {
 	Agents Agents `json:"agents,omitempty"`
 	// +kubebuilder:default={}
 	Injection Injection `json:"injection,omitempty"`
+	// Runs mesh gateways, through which peers' calls enter. It needs injection.envoyImage.
+	MeshGateway *MeshGateway `json:"meshGateway,omitempty"`
+	// Exposes the servers' port 8300 to the clusters that dial a PeeringAcceptor.
+	Peering *Exposure `json:"peering,omitempty"`
 	// The Kubernetes Services that are registered in the catalog.
 	ServiceSync ServiceSync `json:"serviceSync,omitempty"`
 	// Delete also deletes the data volumes and secrets when this resource is deleted.
@@ -106,6 +111,32 @@ type Injection struct {
 	Resources corev1.ResourceRequirements `json:"resources,omitempty"`
 }
 
+// Exposure describes a Service that other clusters can reach.
+type Exposure struct {
+	// +kubebuilder:default=LoadBalancer
+	// +kubebuilder:validation:Enum=LoadBalancer;NodePort;ClusterIP
+	ServiceType corev1.ServiceType `json:"serviceType,omitempty"`
+	// Annotations of the Service.
+	Annotations map[string]string `json:"annotations,omitempty"`
+	// The host name or IP address that other clusters dial. Default: that of the load balancer, or the
+	// cluster IP. NodePort needs it.
+	// +kubebuilder:validation:Pattern=`^[-.:a-zA-Z0-9]{1,253}$`
+	Host string `json:"host,omitempty"`
+}
+
+// MeshGateway configures the Deployment of mesh gateways.
+type MeshGateway struct {
+	// +kubebuilder:default=2
+	// +kubebuilder:validation:Minimum=1
+	Replicas int32 `json:"replicas,omitempty"`
+	Exposure `json:",inline"`
+}
+
+// Admits reports whether the pods of a Kubernetes namespace may join.
+func (c *KonsulCluster) Admits(namespace string) bool {
+	return namespace == c.Namespace || slices.Contains(c.Spec.Injection.Namespaces, namespace)
+}
+
 // KonsulNamespace returns the namespace of the services that are injected in a Kubernetes namespace.
 func (c *KonsulCluster) KonsulNamespace(kubernetes string) string {
 	if c.Spec.Injection.MirrorNamespaces {
@@ -123,6 +154,8 @@ type KonsulClusterStatus struct {
 	Image string `json:"image,omitempty"`
 	// The PEM certificate that verifies the servers and the DaemonSet's agents.
 	CACertificate string `json:"caCertificate,omitempty"`
+	// HOST:PORT at which peers reach the servers, with spec.peering.
+	PeeringAddress string `json:"peeringAddress,omitempty"`
 }
 
 // KonsulClusterList is a list of KonsulClusters.

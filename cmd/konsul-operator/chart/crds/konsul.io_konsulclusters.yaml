@@ -294,6 +294,61 @@ spec:
                         type: object
                     type: object
                 type: object
+              meshGateway:
+                description: Runs mesh gateways, through which peers' calls enter.
+                  It needs injection.envoyImage.
+                properties:
+                  annotations:
+                    additionalProperties:
+                      type: string
+                    description: Annotations of the Service.
+                    type: object
+                  host:
+                    description: |-
+                      The host name or IP address that other clusters dial. Default: that of the load balancer, or the
+                      cluster IP. NodePort needs it.
+                    pattern: ^[-.:a-zA-Z0-9]{1,253}$
+                    type: string
+                  replicas:
+                    default: 2
+                    format: int32
+                    minimum: 1
+                    type: integer
+                  serviceType:
+                    default: LoadBalancer
+                    description: Service Type string describes ingress methods for
+                      a service
+                    enum:
+                    - LoadBalancer
+                    - NodePort
+                    - ClusterIP
+                    type: string
+                type: object
+              peering:
+                description: Exposes the servers' port 8300 to the clusters that dial
+                  a PeeringAcceptor.
+                properties:
+                  annotations:
+                    additionalProperties:
+                      type: string
+                    description: Annotations of the Service.
+                    type: object
+                  host:
+                    description: |-
+                      The host name or IP address that other clusters dial. Default: that of the load balancer, or the
+                      cluster IP. NodePort needs it.
+                    pattern: ^[-.:a-zA-Z0-9]{1,253}$
+                    type: string
+                  serviceType:
+                    default: LoadBalancer
+                    description: Service Type string describes ingress methods for
+                      a service
+                    enum:
+                    - LoadBalancer
+                    - NodePort
+                    - ClusterIP
+                    type: string
+                type: object
               servers:
                 default: {}
                 description: Servers configures the server StatefulSet.
@@ -536,6 +591,9 @@ spec:
                   the operator has seen the resource.
                 format: int64
                 type: integer
+              peeringAddress:
+                description: HOST:PORT at which peers reach the servers, with spec.peering.
+                type: string
               voters:
                 description: The number of Raft voters when the cluster last had a
                   leader.

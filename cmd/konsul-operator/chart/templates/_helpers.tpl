@@ -25,6 +25,11 @@ labels: {{- include "operator.labels" . | nindent 2 }}
 {{ .Values.webhookPort | default 9443 }}
 {{- end }}
 
+{{- /* A JSON list. */}}
+{{- define "operator.peeringSecrets" -}}
+{{ .Values.consulResources | default false | ternary (.Values.peeringSecrets | default (list "peering-token")) list | toJson }}
+{{- end }}
+
 {{- /* CEL for (list PATH FIELD...): an update changes nothing at PATH except these fields. */}}
 {{- define "operator.sameExcept" -}}
 {{- $path := first . -}}
@@ -35,5 +40,5 @@ labels: {{- include "operator.labels" . | nindent 2 }}
 {meshes: Mesh, proxydefaults: ProxyDefaults, servicedefaults: ServiceDefaults, serviceresolvers: ServiceResolver,
  servicesplitters: ServiceSplitter, servicerouters: ServiceRouter, serviceintentions: ServiceIntentions,
  ingressgateways: IngressGateway, terminatinggateways: TerminatingGateway, exportedservices: ExportedServices,
- jwtproviders: JWTProvider}
+ jwtproviders: JWTProvider, peeringacceptors: PeeringAcceptor, peeringdialers: PeeringDialer}
 {{- end }}

@@ -18,9 +18,9 @@ spec:
         operations: [CREATE, UPDATE, DELETE]
         scope: "*"
         resources: [configmaps, secrets, serviceaccounts, services, persistentvolumeclaims, pods, pods/status,
-                    pods/eviction, statefulsets, daemonsets, poddisruptionbudgets, mutatingwebhookconfigurations,
+                    pods/eviction, statefulsets, daemonsets, deployments, poddisruptionbudgets, mutatingwebhookconfigurations,
                     konsulclusters, konsulclusters/status, kvconfigs, serviceentries, aclpolicies, serviceintentions]
-      - {apiGroups: [consul.hashicorp.com], apiVersions: ["*"], operations: [UPDATE], scope: "*", resources: ["*"]}
+      - {apiGroups: [consul.hashicorp.com, gateway.networking.k8s.io], apiVersions: ["*"], operations: [UPDATE], scope: "*", resources: ["*"]}
       - {apiGroups: [coordination.k8s.io], apiVersions: ["*"], operations: [CREATE], scope: "*", resources: [leases]}
   matchConditions:
     - name: operator
@@ -32,17 +32,35 @@ spec:
       expression: "request.operation == 'DELETE' ? '' : variables.kind"
     - name: name
       expression: "request.operation == 'DELETE' ? oldObject.metadata.name : object.metadata.name"
-    # Whether the object is part of a KonsulCluster, not of the chart or the user's resources.
+    - name: labels
+      expression: "(request.operation == 'CREATE' ? object : oldObject).metadata.?labels.orValue({})"
+    # Whether the object is part of a Gateway.
+    - name: gateway
+      expression: >-
+        variables.kind in ['Deployment', 'Service', 'ServiceAccount'] &&
+        request.namespace in {{ .Values.gatewayNamespaces | default list | toJson }} &&
+        variables.labels[?'konsul.io/gateway'].orValue('') == variables.name
+    # Whether it holds the token of a PeeringAcceptor.
+    - name: peering
+      expression: >-
+        variables.kind == 'Secret' && variables.name in {{ include "operator.peeringSecrets" . }} &&
+        'konsul.io/peering' in variables.labels
+    # Whether it is part of a KonsulCluster, not of these, the chart or the user's resources.
     - name: managed
       expression: >-
-        request.resource.group in ['', 'apps', 'policy'] && request.namespace != '{{ .Release.Namespace }}'
+        request.resource.group in ['', 'apps', 'policy'] && request.namespace != '{{ .Release.Namespace }}' &&
+        !variables.gateway && !variables.peering
     - name: suffix
       expression: >-
-        {'ConfigMap': '-server(-join)?', 'Secret': '-(server|agent|secrets)', 'ServiceAccount': '-agent',
-        'Service': '(-server|-agent)?', 'StatefulSet': '-server', 'DaemonSet': '-agent',
+        {'ConfigMap': '-server(-join)?', 'Secret': '-(server|agent|secrets)', 'ServiceAccount': '-(agent|mesh-gateway)',
+        'Service': '(-server|-agent|-mesh-gateway|-peering)?', 'Deployment': '-mesh-gateway', 'StatefulSet': '-server', 'DaemonSet': '-agent',
         'PodDisruptionBudget': '-server'}[?variables.kind].orValue('-server-[0-9]+')
     - name: templates
-      expression: "variables.written in ['StatefulSet', 'DaemonSet'] ? [object.spec.template] : []"
+      expression: "variables.written in ['StatefulSet', 'DaemonSet', 'Deployment'] ? [object.spec.template] : []"
+    - name: containers
+      expression: "variables.templates == [] ? [] : object.spec.template.spec.containers + object.spec.template.spec.?initContainers.orValue([])"
+    - name: isGateway
+      expression: variables.written == 'Deployment'
   validations:
     - message: the operator may change only the caBundle of its webhook
       reason: Forbidden
@@ -77,18 +95,21 @@ spec:
         !(variables.written in ['Secret', 'ConfigMap']) ||
         object.?type.orValue('Opaque') == 'Opaque' && !has(object.binaryData) &&
         object.?data.orValue({}).all(k, request.operation == 'UPDATE' && k in oldObject.?data.orValue({}) ||
+        variables.peering && k != 'release' ||
         k.matches('^((ca|tls)[-.].*|gossip-key|(server-)?token|(secrets|operator|.*-server-[0-9]+)[.]json)$'))
     # External IPs capture traffic for any address (CVE-2020-8554).
-    - message: the operator may write only ClusterIP Services for Konsul pods, without externalIPs
+    - message: the operator may write only ClusterIP Services for Konsul pods, or load balancers for gateways and peers, without externalIPs
       reason: Forbidden
       expression: >-
-        variables.written != 'Service' || object.spec.type == 'ClusterIP' && !has(object.spec.externalIPs) &&
-        'konsul.io/cluster' in object.spec.?selector.orValue({})
+        variables.written != 'Service' || !has(object.spec.externalIPs) && !has(object.spec.loadBalancerIP) &&
+        (object.spec.type == 'ClusterIP' || object.spec.type in ['LoadBalancer', 'NodePort'] &&
+        (variables.gateway || variables.name.matches('-(mesh-gateway|peering)$'))) &&
+        (variables.gateway ? 'konsul.io/gateway' : 'konsul.io/cluster') in object.spec.?selector.orValue({})
     - message: the operator may not change the spec or the owners of this object
       reason: Forbidden
       expression: >-
         !(variables.written in ['Pod', 'PersistentVolumeClaim'] ||
-        request.resource.group in ['konsul.io', 'consul.hashicorp.com']) ||
+        request.resource.group in ['konsul.io', 'consul.hashicorp.com', 'gateway.networking.k8s.io']) ||
         object.?spec == oldObject.?spec && object.metadata.?ownerReferences == oldObject.metadata.?ownerReferences
     # The API server and Services send traffic to the address in the status.
     - message: the operator may not change a pod's address
@@ -110,37 +131,42 @@ spec:
         variables.templates.all(t, t.spec.all(k, k in ['affinity', 'automountServiceAccountToken', 'containers',
         'dnsConfig', 'dnsPolicy', 'enableServiceLinks', 'imagePullSecrets', 'nodeSelector', 'priorityClassName',
         'readinessGates', 'restartPolicy', 'schedulerName', 'securityContext', 'serviceAccount', 'serviceAccountName',
-        'terminationGracePeriodSeconds', 'tolerations', 'topologySpreadConstraints', 'volumes']) &&
-        t.spec.securityContext.all(k, k in ['fsGroup', 'fsGroupChangePolicy', 'runAsNonRoot', 'seccompProfile']))
+        'terminationGracePeriodSeconds', 'tolerations', 'topologySpreadConstraints', 'volumes'] ||
+        variables.isGateway && k == 'initContainers') &&
+        t.spec.securityContext.all(k, k in ['fsGroup', 'fsGroupChangePolicy', 'runAsNonRoot', 'seccompProfile'] ||
+        variables.isGateway && k == 'sysctls' &&
+        t.spec.securityContext.sysctls.all(s, s.name == 'net.ipv4.ip_unprivileged_port_start')))
     # The webhook could add everything that this policy denies.
     - message: the operator's pods may not request injection or an AppArmor profile
       reason: Forbidden
       expression: >-
         variables.templates.all(t, t.metadata.?annotations.orValue({}).all(k,
-        k != 'konsul.io/inject' && !k.startsWith('container.apparmor.')))
+        k != 'konsul.io/inject' && !k.startsWith('consul.hashicorp.com/') && !k.startsWith('container.apparmor.')))
     - message: the operator's pods may not have Kubernetes API credentials or another ServiceAccount
       reason: Forbidden
       expression: >-
         variables.templates.all(t, !t.spec.?automountServiceAccountToken.orValue(true) &&
-        t.spec.?serviceAccountName.orValue('') == (variables.kind == 'DaemonSet' ? variables.name : ''))
+        t.spec.?serviceAccountName.orValue('') == (variables.kind == 'StatefulSet' ? '' : variables.name))
     - message: the operator's containers must have the restricted security context
       reason: Forbidden
       expression: >-
-        variables.templates.all(t, t.spec.containers.all(c, has(c.securityContext) && [c.securityContext].all(s,
+        variables.containers.all(c, has(c.securityContext) && [c.securityContext].all(s,
         s.all(k, k in ['allowPrivilegeEscalation', 'capabilities', 'readOnlyRootFilesystem', 'runAsGroup',
         'runAsNonRoot', 'runAsUser', 'seccompProfile']) &&
         s.?runAsNonRoot.orValue(false) && !s.?allowPrivilegeEscalation.orValue(true) &&
         s.?seccompProfile.type.orValue('') == 'RuntimeDefault' &&
-        'ALL' in s.?capabilities.drop.orValue([]) && !has(s.capabilities.add))))
+        'ALL' in s.?capabilities.drop.orValue([]) && !has(s.capabilities.add)))
     - message: the operator's containers may not use host ports, remote probes, hooks or variables from Secrets
       reason: Forbidden
       expression: >-
-        variables.templates.all(t, t.spec.containers.all(c, c.all(k, k in ['args', 'command', 'env', 'image',
+        variables.containers.all(c, c.all(k, k in ['args', 'command', 'env', 'image',
         'imagePullPolicy', 'livenessProbe', 'name', 'ports', 'readinessProbe', 'resources', 'securityContext',
         'startupProbe', 'terminationMessagePath', 'terminationMessagePolicy', 'volumeMounts'] &&
-        !(k.endsWith('Probe') && (c[k].?httpGet.?host.hasValue() || c[k].?tcpSocket.?host.hasValue()))) &&
+        !(k.endsWith('Probe') && (c[k].?httpGet.?host.hasValue() || c[k].?tcpSocket.?host.hasValue())) ||
+        variables.isGateway && (k == 'restartPolicy' ||
+        k == 'lifecycle' && c.lifecycle.all(hook, c.lifecycle[hook].all(how, how in ['exec', 'sleep'])))) &&
         c.?ports.orValue([]).all(p, !has(p.hostPort)) &&
-        c.?env.orValue([]).all(e, !has(e.valueFrom) || has(e.valueFrom.fieldRef))))
+        c.?env.orValue([]).all(e, !has(e.valueFrom) || has(e.valueFrom.fieldRef)))
     - message: the operator's pods may mount only their own configuration and a token for Konsul
       reason: Forbidden
       expression: >-
@@ -148,7 +174,7 @@ spec:
         v.?configMap.name.orValue('') == variables.name + '-join' ||
         has(v.projected) && v.projected.sources.all(s, has(s.downwardAPI) ||
         s.?secret.name.orValue('') == variables.name || s.?configMap.name.orValue('') == variables.name ||
-        s.?serviceAccountToken.?audience.orValue('').startsWith('konsul.io/' + request.namespace + '/'))))
+        s.?serviceAccountToken.?audience.orValue('').startsWith('konsul.io/' + (variables.gateway ? '' : request.namespace + '/')))))
     - message: the operator's claims may not select or clone an existing volume
       reason: Forbidden
       expression: >-

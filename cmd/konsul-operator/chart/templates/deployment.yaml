@@ -48,6 +48,13 @@ spec:
             {{- if .Values.consulResources }}
             - -consul-resources
             {{- end }}
+            {{- with .Values.gatewayNamespaces }}
+            - -gateway-namespaces={{ join "," . }}
+            {{- end }}
+          {{- with .Values.injectionNamespaces }}
+          env:
+            - {name: POD_NAMESPACES, value: {{ concat . $.Values.clusterNamespaces | uniq | join " " | quote }}}
+          {{- end }}
           ports:
             - {name: metrics, containerPort: 8080}
             - {name: health, containerPort: 8081}

@@ -12,8 +12,12 @@ rules:
   - {apiGroups: [konsul.io], resources: [konsulclusters], verbs: [get, list, watch]}
   - {apiGroups: [konsul.io], resources: [konsulclusters, konsulclusters/status], verbs: [patch]}
   {{- if not .Values.injectionNamespaces }}
-  # To revoke the tokens of injected pods that are gone.
-  - {apiGroups: [""], resources: [pods], verbs: [list]}
+  # To follow the readiness of injected pods, and to revoke the tokens of those that are gone.
+  - {apiGroups: [""], resources: [pods], verbs: [list, watch]}
+  {{- end }}
+  {{- if .Values.consulResources }}
+  # For pods whose services are not named like their own ServiceAccount.
+  - {apiGroups: [""], resources: [serviceaccounts], verbs: [get]}
   {{- end }}
   # For the labels that turn on transparent proxies.
   - {apiGroups: [""], resources: [namespaces], verbs: [get]}
@@ -66,16 +70,19 @@ rules:
     {{- with $.Values.clusterNames }}
     resourceNames:
       {{- range $cluster := . }}
-      {{- range list "" "-agent" "-secrets" "-server" "-server-join" }}
+      {{- range list "" "-agent" "-secrets" "-server" "-server-join" "-mesh-gateway" "-peering" }}
       - "{{ $cluster }}{{ . }}"
       {{- end }}
       {{- end }}
+      {{- range include "operator.peeringSecrets" $ | fromJsonArray }}
+      - {{ . | quote }}
+      {{- end }}
     {{- end }}
   - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list, patch, delete]}
-  - {apiGroups: [""], resources: [pods], verbs: [list, patch, delete]}
+  - {apiGroups: [""], resources: [pods], verbs: [list, watch, patch, delete]}
   - {apiGroups: [""], resources: [pods/status], verbs: [patch]}
   - {apiGroups: [""], resources: [pods/eviction], verbs: [create]}
-  - {apiGroups: [apps], resources: [statefulsets, daemonsets], verbs: [get, create, update, patch, delete]}
+  - {apiGroups: [apps], resources: [statefulsets, daemonsets, deployments], verbs: [get, create, update, patch, delete]}
   - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, create, update, patch]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -94,7 +101,7 @@ metadata:
   name: {{ $name }}-injection
   namespace: {{ . | quote }}
 rules:
-  - {apiGroups: [""], resources: [pods], verbs: [list]}
+  - {apiGroups: [""], resources: [pods], verbs: [list, watch]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

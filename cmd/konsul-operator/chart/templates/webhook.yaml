@@ -30,8 +30,13 @@ webhooks:
     matchConditions:
       - name: annotated
         expression: >-
-          has(object.metadata.annotations) && 'konsul.io/inject' in object.metadata.annotations &&
-          object.metadata.annotations['konsul.io/inject'] != 'false'
+          has(object.metadata.annotations) && ('konsul.io/inject' in object.metadata.annotations ?
+          object.metadata.annotations['konsul.io/inject'] != 'false' :
+          {{- if .Values.consulResources }}
+          object.metadata.annotations[?'consul.hashicorp.com/connect-inject'].orValue('') != 'false' &&
+          object.metadata.annotations.exists(k, k.startsWith('consul.hashicorp.com/')))
+          {{- else }} false)
+          {{- end }}
     namespaceSelector:
       matchExpressions:
         - {key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system]}

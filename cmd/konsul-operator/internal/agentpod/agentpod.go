@@ -44,7 +44,8 @@ const (
 // The loop queries the agent first, which saves the servers a TLS handshake.
 //
 // With AGENT_SERVICE_LOGIN, the default token comes from ServiceAuthMethod. With AGENT_RECURSES, the agent
-// forwards other DNS names to the pod's name servers.
+// forwards other DNS names to the pod's name servers. With AGENT_READINESS, it runs that script whenever the
+// pod's readiness key changes.
 //
 // The agent gets an empty environment, because Kubernetes' variables for a Service named konsul-* look
 // like settings. Kubernetes would turn $$ into $, hence ${$}.
@@ -53,19 +54,31 @@ umask 077
 mkdir -p config
 printf %s "$AGENT_CA" >ca.pem
 printf %s "$AGENT_CONFIG" >config/agent.json
+printf %s "$AGENT_READINESS" >readiness
 servers="-http-addr=$AGENT_SERVERS -ca-file=ca.pem"
 gone() { timeout 5 konsulctl acl token read -self "$@" 2>&1 >/dev/null | grep -q 'ACL not found'; }
 revoked() { gone -token-file=token "$@" || { [ -s service-token ] && gone -token-file=service-token "$@"; }; }
 login() { [ -s $2 ] || konsulctl login $servers -method=$1 -bearer-token-file=/konsul/login/token -token-sink-file=$2 >/dev/null; }
-if [ -s token ] && revoked $servers; then rm -f gossip-key token service-token; fi
+if [ -s token ] && revoked $servers; then rm -f gossip-key token service-token granted-*; fi
 login ` + AuthMethod + ` token
 [ -z "$AGENT_SERVICE_LOGIN" ] || login ` + ServiceAuthMethod + ` service-token
+own=token
+[ -z "$AGENT_SERVICE_LOGIN" ] || own=service-token
+for name in $` + IdentitiesVariable + `; do
+  until [ -e "granted-$name" ] || konsulctl acl token read -self $servers -token-file=$own -format=json | grep -q "\"$name\""; do
+    echo "Waiting for the operator to grant the identity of the service $name" >&2
+    sleep 1
+  done
+  : >"granted-$name"
+done
 [ -s gossip-key ] || konsulctl kv get $servers -token-file=token -namespace=` + KeyNamespace + ` ` + GossipKey + ` >gossip-key
 {
   printf 'encrypt = "%s"\n' "$(cat gossip-key)"
   for kind in $AGENT_TOKENS; do printf 'acl { tokens { %s = "%s" } }\n' "$kind" "$(cat token)"; done
   [ ! -s service-token ] || printf 'acl { tokens { default = "%s" } }\n' "$(cat service-token)"
   [ -z "$AGENT_RECURSES" ] || printf 'recursors = [%s]\n' "$(sed -n 's/^nameserver  *\([^ ]*\).*/"\1",/p' /etc/resolv.conf)"
+  [ -z "$AGENT_READINESS" ] || printf 'watches = [{ type = "key", namespace = "%s", key = "%s", token = "%s", args = ["bash", "%s"] }]\n' \
+    ` + KeyNamespace + ` "` + ReadinessPrefix + `$POD_UID" "$(cat token)" "$PWD/readiness"
 } >config/secrets.hcl
 while sleep 10 && kill -0 ${$} 2>/dev/null; do
   if revoked -http-addr=127.0.0.1:8500 && revoked $servers; then
@@ -120,12 +133,12 @@ func Container(c *v1alpha1.KonsulCluster, settings Object, tokens string) (corev
 		Command: []string{"sh", "-ec", script},
 		Env: []corev1.EnvVar{
 			{Name: "AGENT_CA", Value: c.Status.CACertificate},
-			{Name: "AGENT_CONFIG", Value: JSON(config)},
 			{Name: "AGENT_SERVERS", Value: "https://" + c.Host(c.Name) + ":8501"},
 			{Name: "AGENT_TOKENS", Value: "agent " + tokens},
 			Field("POD_UID", "metadata.uid"), Field("POD_IP", "status.podIP"),
 			Field("POD_NAME", "metadata.name"), Field("POD_NAMESPACE", "metadata.namespace"),
 			Field("NODE_NAME", "spec.nodeName"),
+			{Name: "AGENT_CONFIG", Value: JSON(config)}, // It may refer to the variables above.
 		},
 		VolumeMounts: []corev1.VolumeMount{
 			{Name: "konsul-data", MountPath: "/konsul/data"},

@@ -94,7 +94,10 @@ func (p *pass) configureACLs(ctx context.Context) error {
 	return errors.Join(
 		p.put(ctx, "/v1/namespace", agentpod.KeyNamespace, "Name", object{"Name": agentpod.KeyNamespace, "Description": managed}),
 		p.putPolicy(ctx, serverPolicy, fmt.Sprintf(`node_prefix %q { policy = "write" }`, p.cluster.ServerName()+"-")),
-		p.putPolicy(ctx, agentPolicy, fmt.Sprintf(`namespace %q { key %q { policy = "read" } }`, agentpod.KeyNamespace, agentpod.GossipKey)),
+		p.putPolicy(ctx, agentPolicy, fmt.Sprintf(`namespace %q {
+  key %q { policy = "read" }
+  key_prefix %q { policy = "read" }
+}`, agentpod.KeyNamespace, agentpod.GossipKey, agentpod.ReadinessPrefix)),
 		p.putServerToken(ctx),
 		p.put(ctx, "/v1/acl/auth-method", agentpod.AuthMethod, "Name", object{
 			"Name": agentpod.AuthMethod, "Type": "jwt", "Description": managed, "Config": config,
@@ -169,6 +172,13 @@ func (p *pass) bindIdentities(ctx context.Context) error {
 	}
 	if !p.cluster.Spec.Injection.MirrorNamespaces {
 		rules = append(rules, rule("service", "${value.serviceaccount}", service))
+	}
+	if p.cluster.Spec.MeshGateway != nil {
+		if err := p.putPolicy(ctx, meshGatewayPolicy, meshGatewayRules); err != nil {
+			return err
+		}
+		gateway := fmt.Sprintf("value.namespace == %q and value.serviceaccount == %q", p.cluster.Namespace, p.meshGatewayName())
+		rules = append(rules, rule("policy", meshGatewayPolicy, gateway))
 	}
 	return p.putRules(ctx, agentpod.AuthMethod, rules...)
 }

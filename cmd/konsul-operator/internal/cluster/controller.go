@@ -1,7 +1,7 @@
 // Package cluster reconciles KonsulClusters.
 //
 // It polls rather than watches the objects that it owns: Raft health has to be polled anyway, and
-// the operator then needs neither a cache of pods nor permission to list Secrets.
+// the operator then needs no permission to list Secrets.
 package cluster
 
 import (
@@ -25,6 +25,7 @@ import (
 
 	"konsul.io/cmd/konsul-operator/api/v1alpha1"
 	"konsul.io/cmd/konsul-operator/internal/access"
+	"konsul.io/cmd/konsul-operator/internal/objects"
 	"konsul.io/cmd/konsul-operator/internal/pki"
 	"konsul.io/cmd/konsul-operator/internal/status"
 	konsul "konsul.io/sdk/go"
@@ -67,10 +68,14 @@ func Setup(mgr ctrl.Manager, kube client.Client, clients *access.Clients, allPod
 	if err != nil {
 		return err
 	}
+	r := &Reconciler{kube: kube, rest: api.RESTClient(), clients: clients, allPods: allPods}
+	if err := r.setupPods(mgr); err != nil {
+		return err
+	}
 	return ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.KonsulCluster{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		WithOptions(controller.Options{MaxConcurrentReconciles: 4}).
-		Complete(&Reconciler{kube: kube, rest: api.RESTClient(), clients: clients, allPods: allPods})
+		Complete(r)
 }
 
 // Reconcile implements reconcile.Reconciler.
@@ -92,7 +97,10 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 
 	interval := idleInterval
 	stall, isStalled := errors.AsType[stalled](err)
+	conflict, isTaken := errors.AsType[objects.NameConflict](err)
 	switch {
+	case isTaken:
+		status.Stalled(&c.Status.Status, c.Generation, "NameConflict", conflict.Error())
 	case isStalled:
 		status.Stalled(&c.Status.Status, c.Generation, stall.reason, stall.message)
 	case apierrors.IsForbidden(err):
@@ -176,6 +184,10 @@ func (p *pass) run(ctx context.Context) (step, error) {
 	done, err := p.ensureAgents(ctx)
 	if !done && next.action == none {
 		next = step{action: wait, reason: "Progressing", message: "Waiting for the pods of DaemonSet " + c.AgentName()}
+	}
+	waiting, exposureErr := p.ensureExposure(ctx)
+	if err = cmp.Or(err, exposureErr); waiting != "" && next.action == none {
+		next = step{action: wait, reason: "Progressing", message: "Waiting for " + waiting}
 	}
 	if next.action == none && err == nil && pki.Rotating(p.root.Data) {
 		next, err = p.advanceRotation(ctx)

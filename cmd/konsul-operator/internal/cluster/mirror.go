@@ -57,9 +57,9 @@ func (p *pass) mirrorNamespaces(ctx context.Context, config object) error {
 }
 
 type loginToken struct {
-	AccessorID, Namespace string
-	NodeIdentities        []struct{ NodeName string }
-	ServiceIdentities     []struct{ ServiceName string }
+	AccessorID, Namespace, AuthMethod string
+	NodeIdentities                    []struct{ NodeName string }
+	ServiceIdentities                 []struct{ ServiceName string }
 }
 
 // nodes returns the node name of the token's pod, among any that users' binding rules have added.

@@ -9,10 +9,10 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"konsul.io/cmd/konsul-operator/api/v1alpha1"
 	"konsul.io/cmd/konsul-operator/internal/agentpod"
+	"konsul.io/cmd/konsul-operator/internal/objects"
 	"konsul.io/cmd/konsul-operator/internal/pki"
 )
 
@@ -87,7 +87,7 @@ func podTemplate(c *v1alpha1.KonsulCluster, settings v1alpha1.PodSettings, conta
 	return corev1.PodTemplateSpec{
 		ObjectMeta: metav1.ObjectMeta{
 			Labels:      merged(secret.Labels, nil),
-			Annotations: map[string]string{configMark: settings.Config, "konsul.io/checksum": checksum(data...)},
+			Annotations: map[string]string{configMark: settings.Config, "konsul.io/checksum": objects.Checksum(data...)},
 		},
 		Spec: corev1.PodSpec{
 			Containers: []corev1.Container{container}, Volumes: volumes,
@@ -99,15 +99,6 @@ func podTemplate(c *v1alpha1.KonsulCluster, settings v1alpha1.PodSettings, conta
 			},
 		},
 	}
-}
-
-func (p *pass) ensureAll(ctx context.Context, objects ...client.Object) error {
-	for _, each := range objects {
-		if err := p.ensure(ctx, each); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // ensureServers applies the server objects with this many replicas. It restarts no pod.
@@ -197,19 +188,14 @@ func (p *pass) ensureServers(ctx context.Context, replicas int) error {
 	budget := &policyv1.PodDisruptionBudget{ObjectMeta: meta(c, name, "server"), Spec: policyv1.PodDisruptionBudgetSpec{
 		Selector: selector, MaxUnavailable: new(intstr.FromInt32(1)),
 	}}
-	return p.ensureAll(ctx, clients, headless, secret, config, join, budget, set)
+	return p.owner().Ensure(ctx, clients, headless, secret, config, join, budget, set)
 }
 
 // ensureAgents applies or removes the agent objects, and reports whether their rollout is complete.
 func (p *pass) ensureAgents(ctx context.Context) (bool, error) {
 	c, name := p.cluster, p.cluster.AgentName()
 	if !*c.Spec.Agents.Enabled {
-		for _, each := range []client.Object{&appsv1.DaemonSet{}, &corev1.Service{}, &corev1.Secret{}, &corev1.ServiceAccount{}} {
-			if err := p.remove(ctx, name, each); err != nil {
-				return false, err
-			}
-		}
-		return true, nil
+		return true, p.remove(ctx, name, &appsv1.DaemonSet{}, &corev1.Service{}, &corev1.Secret{}, &corev1.ServiceAccount{})
 	}
 	// All agents share this certificate, so it is valid only for serving HTTPS, not for RPC.
 	names := append([]string{"client." + c.Spec.Datacenter + ".consul"}, serviceNames(c, name)...)
@@ -239,7 +225,7 @@ func (p *pass) ensureAgents(ctx context.Context) (bool, error) {
 	local := service(c, name, "agent",
 		corev1.ServicePort{Name: "dns", Port: 8600, Protocol: corev1.ProtocolUDP}, corev1.ServicePort{Name: "dns-tcp", Port: 8600})
 	local.Spec.InternalTrafficPolicy = new(corev1.ServiceInternalTrafficPolicyLocal)
-	if err := p.ensureAll(ctx, &corev1.ServiceAccount{ObjectMeta: meta(c, name, "agent")}, secret, local, set); err != nil {
+	if err := p.owner().Ensure(ctx, &corev1.ServiceAccount{ObjectMeta: meta(c, name, "agent")}, secret, local, set); err != nil {
 		return false, err
 	}
 	var stored appsv1.DaemonSet

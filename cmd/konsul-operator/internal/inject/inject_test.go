@@ -40,19 +40,24 @@ func TestAnotherTenantCannotInjectOrBlockPods(t *testing.T) {
 
 // The definition goes into an environment variable, in which Kubernetes would expand $(NAME).
 func FuzzAnnotationsStayData(f *testing.F) {
-	f.Add("8080", "api:9191, db:5432")
-	f.Add("+80", "$(POD_IP):1")
-	f.Add("1", `a":2,,`)
-	f.Fuzz(func(t *testing.T, port, upstreams string) {
+	f.Add("8080", "api:9191, db:5432", `a,b\,c`)
+	f.Add("+80", "$(POD_IP):1", "")
+	f.Add("1", `a":2,,`, "")
+	f.Add("1", "prepared_query:q:2,db.svc.dc2.dc:3,db:4:dc3", "$(AGENT_CA)")
+	f.Fuzz(func(t *testing.T, port, upstreams, text string) {
 		pod := &corev1.Pod{Spec: corev1.PodSpec{ServiceAccountName: "web"}}
-		pod.Annotations = map[string]string{portKey: port, upstreamsKey: upstreams}
-		service, err := definition(pod, true, nil)
-		if err != nil {
-			if !strings.HasPrefix(err.Error(), "annotation konsul.io/") {
-				t.Errorf("the error names no annotation: %v", err)
+		pod.Annotations = map[string]string{consulInjectKey: "true", consulPortKey: port, consulUpstreamsKey: upstreams,
+			consulPrefix + "service-tags": text, metaPrefix + "a": text}
+		r := newRequest(pod, true)
+		if r.readServices(); r.err != nil {
+			if !strings.HasPrefix(r.err.Error(), "annotation "+consulPrefix) {
+				t.Errorf("the error names no annotation: %v", r.err)
 			}
-		} else if text := agentpod.JSON(service); strings.ContainsAny(text, `$\`) {
-			t.Errorf("accepted %s", text)
+			return
+		}
+		definition := agentpod.JSON(r.definition(0))
+		if strings.Contains(strings.NewReplacer("$$", "", `"$(POD_NAME)"`, "").Replace(definition), "$") {
+			t.Errorf("accepted %s", definition)
 		}
 	})
 }

@@ -3,7 +3,6 @@ package inject
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -21,8 +20,8 @@ import (
 
 // The annotations of consul-k8s. The first two are also labels of namespaces.
 const (
-	transparentKey = "consul.hashicorp.com/transparent-proxy"
-	dnsKey         = "consul.hashicorp.com/consul-dns"
+	transparentKey = consulPrefix + "transparent-proxy"
+	dnsKey         = consulPrefix + "consul-dns"
 	probesKey      = transparentKey + "-overwrite-probes"
 	excludeKey     = transparentKey + "-exclude-"
 )
@@ -36,67 +35,80 @@ const (
 
 // redirection is what a transparent proxy adds to a pod.
 type redirection struct {
-	flags    []string // of redirect-traffic
-	dns      bool
-	virtual  object   // the tagged address, if any
-	paths    []object // that the proxy exposes to the kubelet
-	patch    []jsonpatch.Operation
-	warnings []string
+	flags            []string // of redirect-traffic
+	dns              bool
+	virtual          object   // the tagged address, if any
+	paths            []object // that the proxy exposes to the kubelet
+	patch            []jsonpatch.Operation
+	overwritesProbes bool
 }
 
-// redirect returns nil if the pod gets no transparent proxy.
-func (h Handler) redirect(ctx context.Context, pod *corev1.Pod, mode string) (*redirection, error) {
+// readRedirection decides whether the pod gets a transparent proxy. It must run before readServices.
+func (h Handler) readRedirection(ctx context.Context, r *request) error {
 	var namespace corev1.Namespace
-	if mode != "agent" {
-		if err := h.Live.Get(ctx, client.ObjectKey{Name: pod.Namespace}, &namespace); err != nil {
-			return nil, err
+	if r.mode != agentMode {
+		if err := h.Live.Get(ctx, client.ObjectKey{Name: r.pod.Namespace}, &namespace); err != nil {
+			return err
 		}
 	}
-	var invalid error
 	setting := func(key string, fallback bool) bool {
-		text := cmp.Or(pod.Annotations[key], namespace.Labels[key], strconv.FormatBool(fallback))
-		value, err := strconv.ParseBool(text)
-		if err != nil {
-			invalid = fmt.Errorf("annotation or namespace label %s: %q is not true or false", key, text)
+		label := cmp.Or(namespace.Labels[key], strconv.FormatBool(fallback))
+		if _, err := strconv.ParseBool(label); err != nil && r.get(key) == "" {
+			r.refuse(fmt.Errorf("namespace label %s: %q is not true or false", key, label))
 		}
-		return value
+		return r.flag(key, label)
 	}
-	if !setting(transparentKey, h.Transparent && mode != "agent") {
-		return nil, invalid
+	if !setting(transparentKey, r.consul || h.Transparent && r.mode != agentMode) {
+		return r.err
 	}
-	if mode == "agent" {
-		return nil, fmt.Errorf("annotation %s needs %s: proxy or envoy", transparentKey, modeKey)
+	switch {
+	case r.mode == agentMode:
+		return fmt.Errorf("annotation %s needs %s: proxy or envoy", transparentKey, modeKey)
+	case r.consul && len(r.list(consulServiceKey)) > 1:
+		return fmt.Errorf("a pod with several services cannot have a transparent proxy; add the annotation %s: \"false\"", transparentKey)
 	}
-	var services corev1.ServiceList
-	if err := h.Cached.List(ctx, &services, client.InNamespace(pod.Namespace)); err != nil {
-		return nil, err
-	}
-	r, overwrite := &redirection{dns: setting(dnsKey, true)}, setting(probesKey, true)
-	r.findClusterIP(pod, services.Items)
-	err := errors.Join(invalid, r.exclude(pod))
+	r.redirect = &redirection{dns: setting(dnsKey, true), overwritesProbes: setting(probesKey, true)}
+	r.ports = append(r.ports, outboundPort)
+	return r.err
+}
+
+// completeRedirection must run after readServices. The services are those of the pod's namespace.
+func (r *request) completeRedirection(services []corev1.Service) {
+	r.findClusterIP(services)
+	r.exclude()
+	pod := r.pod
 	for i, c := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
 		user := cmp.Or(cmp.Or(c.SecurityContext, &corev1.SecurityContext{}).RunAsUser,
 			cmp.Or(pod.Spec.SecurityContext, &corev1.PodSecurityContext{}).RunAsUser)
 		if user != nil && *user == proxyUser {
-			return nil, fmt.Errorf("container %s would bypass the proxy, whose user is %d; change its runAsUser", c.Name, proxyUser)
+			r.refuse(fmt.Errorf("container %s would bypass the proxy, whose user is %d; change its runAsUser", c.Name, proxyUser))
 		}
 		path := fmt.Sprint("/spec/initContainers/", i)
 		if inits := len(pod.Spec.InitContainers); i >= inits {
 			path = fmt.Sprint("/spec/containers/", i-inits)
 		}
-		if overwrite {
-			err = cmp.Or(err, r.exposeProbe(c, path, "startupProbe", c.StartupProbe, mode),
-				r.exposeProbe(c, path, "livenessProbe", c.LivenessProbe, mode),
-				r.exposeProbe(c, path, "readinessProbe", c.ReadinessProbe, mode))
+		if r.redirect.overwritesProbes {
+			r.refuse(r.exposeProbe(c, path, "startupProbe", c.StartupProbe))
+			r.refuse(r.exposeProbe(c, path, "livenessProbe", c.LivenessProbe))
+			r.refuse(r.exposeProbe(c, path, "readinessProbe", c.ReadinessProbe))
 		}
 	}
-	return r, err
+	if r.mode == envoyMode {
+		r.redirect.excludeInbound(readyPort)
+	}
+	if r.envoy.scrapePort != 0 {
+		r.redirect.excludeInbound(r.envoy.scrapePort)
+	}
 }
 
-func (r *redirection) exclude(pod *corev1.Pod) error {
+func (r *redirection) excludeInbound(port int) {
+	r.flags = append(r.flags, fmt.Sprint("-exclude-inbound-port=", port))
+}
+
+func (r *request) exclude() {
 	for _, kind := range []string{"inbound-port", "outbound-port", "outbound-cidr", "uid"} {
 		key := excludeKey + kind + "s"
-		for item := range strings.FieldsSeq(strings.ReplaceAll(pod.Annotations[key], ",", " ")) {
+		for _, item := range r.list(key) {
 			number, err := strconv.ParseUint(item, 10, 31)
 			valid, want := err == nil && number > 0 && number < 1<<16, "a port from 1 to 65535"
 			switch kind {
@@ -108,36 +120,39 @@ func (r *redirection) exclude(pod *corev1.Pod) error {
 				valid, want = prefix.IsValid() || address.IsValid() && address.Zone() == "", "an IP address or CIDR block"
 			}
 			if !valid {
-				return fmt.Errorf("annotation %s: %q is not %s", key, item, want)
+				r.fail(key, "%q is not %s", item, want)
 			}
-			r.flags = append(r.flags, "-exclude-"+kind+"="+item)
+			r.redirect.flags = append(r.redirect.flags, "-exclude-"+kind+"="+item)
 		}
 	}
-	return nil
 }
 
 // findClusterIP lets callers reach the pod's service by its Kubernetes DNS name.
-func (r *redirection) findClusterIP(pod *corev1.Pod, services []corev1.Service) {
-	if pod.Annotations[portKey] == "" {
+func (r *request) findClusterIP(services []corev1.Service) {
+	if !r.servesTraffic() {
 		return
 	}
+	pod, own := r.pod, r.services[0]
+	name := cmp.Or(r.get(consulPrefix+"kubernetes-service"), own.Name)
 	services = slices.DeleteFunc(services, func(s corev1.Service) bool {
 		_, err := netip.ParseAddr(s.Spec.ClusterIP)
 		return err != nil || len(s.Spec.Selector) == 0 || !labels.SelectorFromSet(s.Spec.Selector).Matches(labels.Set(pod.Labels))
 	})
-	i := slices.IndexFunc(services, func(s corev1.Service) bool { return s.Name == pod.Spec.ServiceAccountName || len(services) == 1 })
+	i := slices.IndexFunc(services, func(s corev1.Service) bool { return s.Name == name || len(services) == 1 })
 	if i < 0 {
 		r.warnings = append(r.warnings, fmt.Sprintf("the mesh cannot route a cluster IP to this pod; "+
-			"create a Service %q that selects it, then recreate the pod", pod.Spec.ServiceAccountName))
+			"create a Service %q that selects it, then recreate the pod", name))
 		return
 	}
 	spec := services[i].Spec
-	port := slices.IndexFunc(spec.Ports, func(p corev1.ServicePort) bool { return p.TargetPort.String() == pod.Annotations[portKey] })
-	r.virtual = object{"address": spec.ClusterIP, "port": spec.Ports[max(port, 0)].Port}
+	port := slices.IndexFunc(spec.Ports, func(p corev1.ServicePort) bool {
+		return cmp.Or(agentpod.NamedPort(pod, p.TargetPort.StrVal), p.TargetPort.IntValue()) == own.Port
+	})
+	r.redirect.virtual = object{"address": spec.ClusterIP, "port": spec.Ports[max(port, 0)].Port}
 }
 
 // exposeProbe moves a probe to a port on which the proxy forwards only that path, without mutual TLS.
-func (r *redirection) exposeProbe(c corev1.Container, pointer, field string, probe *corev1.Probe, mode string) error {
+func (r *request) exposeProbe(c corev1.Container, pointer, field string, probe *corev1.Probe) error {
 	var target intstr.IntOrString
 	var handler, path, protocol string
 	switch {
@@ -162,24 +177,23 @@ func (r *redirection) exposeProbe(c corev1.Container, pointer, field string, pro
 	switch {
 	case port == 0:
 		return fmt.Errorf("%s names the port %q, which the container lacks", subject, target.String())
-	case slices.Contains(r.flags, fmt.Sprint("-exclude-inbound-port=", port)):
+	case slices.Contains(r.redirect.flags, fmt.Sprint("-exclude-inbound-port=", port)):
 	case handler == "":
 		r.warnings = append(r.warnings, subject+" reaches only the proxy; "+advice)
-	case mode != "envoy" || protocol == "https":
+	case r.mode != envoyMode || protocol == "https":
 		return fmt.Errorf("%s cannot pass the proxy: only %s: envoy forwards probes, and not HTTPS; %s", subject, modeKey, advice)
 	default:
-		listener := firstProbePort + len(r.paths)
-		// Kubernetes expands $(NAME) in the variable that holds the definition.
-		r.paths = append(r.paths, object{"path": strings.ReplaceAll(path, "$", "$$"), "protocol": protocol,
-			"local_path_port": port, "listener_port": listener})
-		r.flags = append(r.flags, fmt.Sprint("-exclude-inbound-port=", listener))
-		r.patch = append(r.patch, jsonpatch.NewOperation("replace", pointer+"/"+field+"/"+handler+"/port", listener))
+		to := r.redirect
+		listener := r.claimPort(probesKey, strconv.Itoa(firstProbePort+len(to.paths)))
+		to.paths = append(to.paths, object{"path": asData(path), "protocol": protocol, "local_path_port": port, "listener_port": listener})
+		to.excludeInbound(listener)
+		to.patch = append(to.patch, jsonpatch.NewOperation("replace", pointer+"/"+field+"/"+handler+"/port", listener))
 	}
 	return nil
 }
 
-// configure completes a sidecar's definition, and returns the ports that it adds.
-func (r *redirection) configure(sidecar, proxy object) []int {
+// configure completes a sidecar's definition.
+func (r *redirection) configure(sidecar, proxy object) {
 	proxy["mode"], proxy["transparent_proxy"] = "transparent", object{"outbound_listener_port": outboundPort}
 	if r.virtual != nil {
 		sidecar["tagged_addresses"] = object{"virtual": r.virtual}
@@ -187,11 +201,6 @@ func (r *redirection) configure(sidecar, proxy object) []int {
 	if r.paths != nil {
 		proxy["expose"] = object{"paths": r.paths}
 	}
-	ports := []int{outboundPort}
-	for i := range r.paths {
-		ports = append(ports, firstProbePort+i)
-	}
-	return ports
 }
 
 // container installs the rules. It runs first and needs no agent, so no traffic precedes them.

@@ -47,6 +47,8 @@ type batch struct {
 	size   int
 	// Steps that finish runs in order, after the pending operations are committed.
 	later []func() error
+	// About the config entry that was read last.
+	warnings []string
 }
 
 // add queues operations that must commit together.

@@ -53,6 +53,7 @@ type Set struct {
 	kind  string   // TYPE of the ownership records
 	noun  string   // for messages
 	names []string // sorted record names
+	order []string // the same names, if they are to be written in another order
 	probe probe    // a blocking query that returns when an object may have changed
 	// inspect reads objects, declared or not.
 	inspect func(b *batch, names []string) (map[string]object, error)
@@ -60,7 +61,7 @@ type Set struct {
 
 // None returns the empty set of the same type.
 func (s Set) None() Set {
-	s.names = nil
+	s.names, s.order = nil, nil
 	return s
 }
 
@@ -148,8 +149,15 @@ func (p *Plan) Apply() error {
 	return err
 }
 
+// Warnings returns what Konsul says has no effect in the declared config entry.
+func (p *Plan) Warnings() []string { return p.batch.warnings }
+
 func (p *Plan) apply() error {
-	for _, name := range p.Set.names {
+	order := p.Set.order
+	if order == nil {
+		order = p.Set.names
+	}
+	for _, name := range order {
 		record, object := p.records[name], p.objects[name]
 		claim, changed := record.claim(recordValue{p.Owner, name, p.Retain})
 		var err error

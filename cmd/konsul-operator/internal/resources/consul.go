@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"konsul.io/cmd/konsul-operator/api/v1alpha1"
 	"konsul.io/cmd/konsul-operator/internal/access"
@@ -55,15 +56,16 @@ func (l *consulList[K]) DeepCopyObject() runtime.Object {
 
 type consulSetup struct {
 	mgr     ctrl.Manager
+	live    client.Client
 	clients *access.Clients
 	pods    inject.Handler
 }
 
-// SetupConsul adds a controller for each kind of consul-k8s that is a config entry. A resource
+// SetupConsul adds a controller for each kind of consul-k8s that is a config entry or a peering. An entry
 // belongs to the cluster that a pod of its namespace would join.
-func SetupConsul(mgr ctrl.Manager, clients *access.Clients, pods inject.Handler) error {
+func SetupConsul(mgr ctrl.Manager, live client.Client, clients *access.Clients, pods inject.Handler) error {
 	metav1.AddToGroupVersion(mgr.GetScheme(), consulVersion)
-	s := consulSetup{mgr, clients, pods}
+	s := consulSetup{mgr, live, clients, pods}
 	return errors.Join(
 		addKind[[0]bool](s, "Mesh", "mesh"),
 		addKind[[1]bool](s, "ProxyDefaults", "proxy-defaults"),
@@ -76,23 +78,25 @@ func SetupConsul(mgr ctrl.Manager, clients *access.Clients, pods inject.Handler)
 		addKind[[8]bool](s, "TerminatingGateway", "terminating-gateway"),
 		addKind[[9]bool](s, "ExportedServices", "exported-services"),
 		addKind[[10]bool](s, "JWTProvider", "jwt-provider"),
+		addPeering[[11]bool](s, acceptorKind),
+		addPeering[[12]bool](s, "PeeringDialer"),
 	)
 }
 
-func addKind[K any](s consulSetup, kind, entryKind string) error {
+func newConsulReconciler[K any](s consulSetup, kind string) *reconciler {
 	empty, list := &consulResource[K]{}, &consulList[K]{}
 	s.mgr.GetScheme().AddKnownTypeWithName(consulVersion.WithKind(kind), empty)
 	s.mgr.GetScheme().AddKnownTypeWithName(consulVersion.WithKind(kind+"List"), list)
-	r := &reconciler{kind: "Consul" + kind, empty: empty, list: list, anyNamespace: true}
+	return &reconciler{kind: "Consul" + kind, empty: empty, list: list, anyNamespace: true}
+}
+
+func addKind[K any](s consulSetup, kind, entryKind string) error {
+	r := newConsulReconciler[K](s, kind)
 	r.declare = func(o resource) (owned.Set, error) {
 		return convert(entryKind, o.GetName(), o.(*consulResource[K]).Spec)
 	}
 	r.find = func(ctx context.Context, o resource) (*v1alpha1.KonsulCluster, string, error) {
-		var clusters v1alpha1.KonsulClusterList
-		if err := r.kube.List(ctx, &clusters); err != nil {
-			return nil, "", err
-		}
-		cluster, err := s.pods.Choose(clusters.Items, o.GetNamespace(), o.GetAnnotations()[inject.ClusterKey])
+		cluster, err := s.pods.ClusterOf(ctx, o)
 		if err != nil {
 			return nil, "", fmt.Errorf("%w: %w", access.ErrNoCluster, err)
 		}

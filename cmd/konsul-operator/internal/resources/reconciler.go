@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -123,6 +124,7 @@ func (r *reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
 	set, err := r.declare(obj)
+	summary := fmt.Sprintf("Objects in Konsul: %d", set.Len())
 	switch {
 	case obj.GetDeletionTimestamp() != nil:
 		r.watcher.Unfollow(request)
@@ -133,36 +135,38 @@ func (r *reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 			return outcome(0, r.editFinalizer(ctx, obj, controllerutil.RemoveFinalizer))
 		}
 	case err == nil:
-		err = r.apply(ctx, request, obj, set)
+		var warnings []string
+		warnings, err = r.apply(ctx, request, obj, set)
+		summary = strings.Join(append([]string{summary}, warnings...), ". Warning: ")
 	}
-	return r.report(ctx, request, obj, set, err)
+	return r.report(ctx, request, obj, summary, err)
 }
 
-func (r *reconciler) apply(ctx context.Context, request ctrl.Request, obj resource, set owned.Set) error {
+func (r *reconciler) apply(ctx context.Context, request ctrl.Request, obj resource, set owned.Set) (warnings []string, err error) {
 	location, err := r.locate(ctx, obj, set)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	r.watcher.Follow(request, owned.Place{KubernetesNamespace: obj.GetNamespace(), Location: location}, set)
 	plan, err := r.prepare(ctx, obj, location, set, owned.Set{})
 	if err != nil {
-		return err
+		return nil, err
 	}
 	// Both are saved before the first write, and only for a location that exists.
 	if err := r.editFinalizer(ctx, obj, controllerutil.AddFinalizer); err != nil {
-		return err
+		return nil, err
 	}
 	if _, state := obj.Parts(); !slices.Contains(state.Locations, location) {
 		state.Locations = append(state.Locations, location)
 		setCondition(obj, status.Reconciling, applying, "Writing to Konsul")
 		if err := r.saveStatus(ctx, obj); err != nil {
-			return err
+			return nil, err
 		}
 	}
 	if err := plan.Apply(); err != nil {
-		return err
+		return nil, err
 	}
-	return r.prune(ctx, obj, set, location)
+	return plan.Warnings(), r.prune(ctx, obj, set, location)
 }
 
 func (r *reconciler) saveStatus(ctx context.Context, obj resource) error {
@@ -266,7 +270,7 @@ func (r *reconciler) prune(ctx context.Context, obj resource, set owned.Set, cur
 }
 
 // report saves the conditions for the result of a reconciliation, and schedules the next one.
-func (r *reconciler) report(ctx context.Context, request ctrl.Request, obj resource, set owned.Set, err error) (ctrl.Result, error) {
+func (r *reconciler) report(ctx context.Context, request ctrl.Request, obj resource, summary string, err error) (ctrl.Result, error) {
 	_, state := obj.Parts()
 	before := state.DeepCopy()
 	var retry time.Duration
@@ -274,7 +278,7 @@ func (r *reconciler) report(ctx context.Context, request ctrl.Request, obj resou
 	case errors.Is(err, errNotSaved) || errors.Is(err, owned.ErrStale):
 		return outcome(0, err)
 	case err == nil:
-		setCondition(obj, status.Ready, applied, fmt.Sprintf("Objects in Konsul: %d", set.Len()))
+		setCondition(obj, status.Ready, applied, summary)
 	case errors.Is(err, access.ErrNoCluster) || errors.Is(err, errStarting):
 		r.watcher.Unfollow(request)
 		setCondition(obj, status.Reconciling, "WaitingForCluster", err.Error())
