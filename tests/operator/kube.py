@@ -106,12 +106,14 @@ class Konsul:
 
 
 class Kube:
+    controllers = CONTROLLERS
+
     def __init__(self, values):
         self.directory = pathlib.Path(tempfile.mkdtemp(dir="/dev/shm"))
         self.directory.chmod(0o755)
         self.env = {**os.environ, "KUBECONFIG": f"{self.directory}/kubeconfig", "HOME": str(self.directory)}
         self.start_control_plane()
-        self.kubelet = kubelet.Kubelet(self, self.directory, self.images())
+        self.start_nodes()
         if values is None:  # The test installs the operator.
             return
         self.namespace(NAMESPACE)
@@ -120,6 +122,13 @@ class Kube:
         self.values.write_text(json.dumps({"replicas": 1, **values}))
         self.helm("install", OPERATOR, MODULE / "chart", "-f", self.values)
         self.wait_operator()
+
+    def start_nodes(self):
+        self.kubelet = kubelet.Kubelet(self, self.directory, self.images())
+
+    def start(self, *command):
+        with (self.directory / "logs" / f"{command[0]}.log").open("w") as log:
+            return subprocess.Popen(command, stdout=log, stderr=log)
 
     def images(self):
         def image(name, **programs):
@@ -148,7 +157,8 @@ class Kube:
         network.create_bridge()
         network.sh(f"mount --bind {d}/resolv.conf /etc/resolv.conf")
         self.run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=kubernetes",
-                 "-addext", f"subjectAltName=IP:{host}", "-keyout", d / "key", "-out", d / "cert")
+                 "-addext", f"subjectAltName=IP:{host},IP:10.96.0.1",
+                 "-keyout", d / "key", "-out", d / "cert")
         self.context = ssl.create_default_context(cafile=d / "cert")
         (d / "tokens").write_text("admin,admin,admin,system:masters\n")
         (d / "kubeconfig").write_text(json.dumps({
@@ -163,10 +173,7 @@ class Kube:
             "rules": [{"level": "Metadata", "users": [f"system:serviceaccount:{SYSTEM}:{OPERATOR}"],
                        "verbs": ["create", "update", "patch", "delete", "deletecollection"]}]}))
 
-        def start(*command):
-            with (d / "logs" / f"{command[0]}.log").open("w") as log:
-                return subprocess.Popen(command, stdout=log, stderr=log)
-
+        start = self.start
         self.processes = [
             start("etcd", f"--data-dir={d}/etcd", "--unsafe-no-fsync"),
             start("kube-apiserver", "--etcd-servers=http://127.0.0.1:2379", f"--secure-port={port}",
@@ -180,7 +187,7 @@ class Kube:
         wait(lambda: self.request("GET", "/readyz"), "the API server")
         self.processes.append(start(
             "kube-controller-manager", f"--kubeconfig={d}/kubeconfig", "--leader-elect=false",
-            "--secure-port=0", f"--controllers={CONTROLLERS}", f"--root-ca-file={d}/cert",
+            "--secure-port=0", f"--controllers={self.controllers}", f"--root-ca-file={d}/cert",
             f"--flex-volume-plugin-dir={d}/plugins", "--kube-api-qps=500", "--kube-api-burst=500"))
 
     def save_logs(self):
