@@ -93,8 +93,6 @@ func (p *pass) checkSpec(class *gw.GatewayClass) *problem {
 		return newProblem(gw.GatewayReasonInvalidParameters, "neither a Gateway nor its class can have a parametersRef")
 	case len(spec.Addresses) > 0:
 		return newProblem(gw.GatewayReasonUnsupportedAddress, "ask the load balancer for an address with spec.infrastructure.annotations")
-	case spec.TLS != nil:
-		return newProblem(gw.GatewayReasonInvalid, "spec.tls is not supported: the gateway cannot verify the certificates of clients")
 	case !slices.Contains([]corev1.ServiceType{"LoadBalancer", "NodePort", "ClusterIP"}, p.serviceType()):
 		return newProblem(gw.GatewayReasonInvalid, "annotation %s: %q is not LoadBalancer, NodePort or ClusterIP", serviceTypeKey, p.serviceType())
 	}

@@ -64,6 +64,8 @@ func (p *pass) refusalOf(l gw.Listener) *problem {
 		return newProblem(gw.ListenerReasonUnsupportedProtocol, "the protocol must be HTTP, HTTPS or TCP")
 	case inject.IsReserved(int(l.Port)):
 		return newProblem(gw.ListenerReasonPortUnavailable, "the gateway's pods need port %d themselves", l.Port)
+	case l.Protocol == gw.HTTPSProtocolType && cmp.Or(p.gateway.Spec.TLS, &gw.GatewayTLSConfig{}).Frontend != nil:
+		return newProblem(unsupportedValue, "the gateway cannot verify the certificates of clients, as spec.tls.frontend asks")
 	case l.Protocol == gw.HTTPSProtocolType && (len(settings.CertificateRefs) == 0 || len(settings.Options) > 0):
 		return newProblem(unsupportedValue, "tls needs certificateRefs, and takes no options")
 	}
