@@ -35,12 +35,16 @@ spec:
     warns service-defaults | web | "RateLimits": {"InstanceLevel": {"RequestsPerSecond": 1}} | RateLimits has no effect
     warns service-defaults | web | "UpstreamConfig": {"Defaults": {"Limits": {"PassiveHealthCheck": {}}}} | .* inside Limits
     warns proxy-defaults | global | "Config": {"protocl": "http", "BindAddress": "::"} | Config."protocl". has no effect
+    warns proxy-defaults | global | "Config": {"local_request_timeout_ms": "abc"} | .* must be a number
+    warns proxy-defaults | global | "Config": {"max_inbound_connections": -1} | .* must be a number
+    warns proxy-defaults | global | "Config": {"envoy_dns_discovery_type": "strikt"} | .* must be STRICT_DNS
+    warns tcp-route | raw | "Parents": {"Name": "egde"}, "Services": {"Name": "db"} | Parents: api-gateway "egde" does not exist
     warns proxy-defaults | global | "FailoverPolicy": {"Mode": "order-by-locality"} | FailoverPolicy has no effect
     warns service-resolver | web | "PrioritizeByLocality": {"Mode": "failover"} | PrioritizeByLocality has no effect
     warns service-resolver | web | "Failover": {"*": {"Datacenters": "dc2", "Policy": {"Regions": "a"}}} | Failover."\*"..Policy has no effect
     warns mesh | mesh | "Peering": {"PeerThroughMeshGateways": true} | Peering.PeerThroughMeshGateways has no effect
     warns mesh | mesh | "ValidateClusters": true | ValidateClusters has no effect
-    PUT /v1/config {"Kind": "proxy-defaults", "Config": {"protocol": "http", "envoy_stats_tags": []}}
+    PUT /v1/config {"Kind": "proxy-defaults", "Config": {"protocol": "http", "envoy_stats_tags": [], "local_idle_timeout_ms": 0, "bind_port": "21000"}}
       == @Konsul-Warning null
     define header
       warns service-router | web | "Routes": {"Destination": {"ResponseHeaders": {"Add": {"a": "$(1)"}}}} | Routes.0..Destination.ResponseHeaders.Add."a".: $(2)

@@ -1,5 +1,6 @@
 """The real Envoy when it rejects an update, and with extensions, certificate files and trusted hops."""
 
+import concurrent.futures
 import functools
 import http.client
 import http.server
@@ -287,6 +288,15 @@ class Sidecars(EnvoyTest):
             self.gets(refusal, other.upstream)
             self.reaches("api", self.web.upstream)
             self.gets(refusal, other.upstream)
+        # Pooled connections still use the previous listener, whose authorizer must stay reachable.
+        self.extend(extension)
+        self.gets(403, other.upstream)
+        self.reaches("api", self.web.upstream)
+        with concurrent.futures.ThreadPoolExecutor(8) as pool:
+            list(pool.map(lambda _: self.web.upstream(), range(64)))
+        self.extend()
+        self.reaches("api", other.upstream)
+        self.assertEqual({self.web.upstream().status for _ in range(20)}, {200})
 
     def test_the_built_in_proxy_denies_what_it_cannot_authorize(self):
         self.api.process.kill()

@@ -114,6 +114,10 @@ class ApplyMesh(ApplyTest):
             self.write(text)
             self.assert_refused(message)
 
+    def test_warnings_are_shown(self) -> None:
+        self.write(entry("service-defaults", "web", EnvoyExtensions=[{"Name": "builtin/ext_authz"}]))
+        self.assertIn("EnvoyExtensions[0] has no effect", self.apply())
+
     def test_one_name_in_two_namespaces(self) -> None:
         shared = entry("service-defaults", "web", Protocol="http")
         self.write(

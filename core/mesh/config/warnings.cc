@@ -31,6 +31,9 @@ const LazyRE2 kProxyOption = {
     "extrastatic(clusters|listeners)|extrastatssinks)json|"
     "(mesh)?gateway(bind(tagged)?addresses|nodefaultbind)|"
     "gatewayremotetcp(enablekeepalive|keepalive(time|interval|probes)))"};
+const LazyRE2 kCountOption = {".*timeoutms|bindport|max.*|.*keepalive(time|interval|probes)"};
+const LazyRE2 kCount = {R"(\d+(\.\d+)?(?i:e\+?\d+)?)"};
+const LazyRE2 kDiscoveryType = {"(?i)(strict|logical)_dns"};
 
 constexpr char kNoLocality[] = " has no effect: instances are not ordered by locality.";
 
@@ -120,6 +123,19 @@ absl::Status AddForExtensions(Entries& entries, const json::object& entry,
   return absl::OkStatus();
 }
 
+// The end of a sentence; empty if the option has an effect.
+std::string WhyOptionIsIgnored(absl::string_view key, JsonView value) {
+  const std::string name = absl::AsciiStrToLower(absl::StrReplaceAll(key, {{"_", ""}}));
+  if (!RE2::FullMatch(name, *kProxyOption)) return " in Envoy or the built-in proxy.";
+  const std::string text =
+      value.Value().is_string() ? value.Text() : json::serialize(value.Value());
+  if (RE2::FullMatch(name, *kCountOption) && !RE2::FullMatch(text, *kCount))
+    return ": it must be a number that is not negative.";
+  if (name == "envoydnsdiscoverytype" && !RE2::FullMatch(text, *kDiscoveryType))
+    return ": it must be STRICT_DNS or LOGICAL_DNS.";
+  return "";
+}
+
 absl::Status AddForDefaults(Entries& entries, const json::object& entry, Warnings& out) {
   std::string protocol;
   if (JsonView(entry, "Kind").TextView() == kServiceDefaults) {
@@ -129,10 +145,8 @@ absl::Status AddForDefaults(Entries& entries, const json::object& entry, Warning
   if (JsonView(entry, "RateLimits") && !IsHttp(protocol))
     out.emplace_back("RateLimits has no effect until the service has an HTTP protocol.");
   for (const auto& [key, value] : JsonView(entry, "Config").Members()) {
-    if (RE2::FullMatch(absl::AsciiStrToLower(absl::StrReplaceAll(key, {{"_", ""}})), *kProxyOption))
-      continue;
-    out.push_back(
-        absl::StrCat("Config[", InQuotes(key), "] has no effect in Envoy or the built-in proxy."));
+    const std::string why = WhyOptionIsIgnored(key, value);
+    if (!why.empty()) out.push_back(absl::StrCat("Config[", InQuotes(key), "] has no effect", why));
   }
   const JsonView upstreams(entry, "UpstreamConfig");
   std::vector<JsonView> all = upstreams["Overrides"].List();
@@ -145,6 +159,12 @@ absl::Status AddForDefaults(Entries& entries, const json::object& entry, Warning
 }
 
 absl::Status AddForRoute(Entries& entries, const json::object& route, Warnings& out) {
+  for (const JsonView parent : JsonView(route, "Parents").List()) {
+    const std::string name = parent["Name"].Text();
+    KONSUL_ASSIGN_OR_RETURN(const json::object* gateway, entries.Find(kApiGateway, name));
+    if (gateway == nullptr)
+      out.push_back(absl::StrCat("Parents: ", NameOf(kApiGateway, name), " does not exist yet."));
+  }
   std::set<std::string> names;
   for (const JsonView rule : JsonView(route, "Rules").List()) {
     for (const JsonView each : rule["Services"].List()) names.insert(each["Name"].Text());
@@ -174,7 +194,8 @@ absl::StatusOr<Warnings> WarningsOf(Entries& entries, const json::object& entry)
   const absl::string_view kind = JsonView(entry, "Kind").TextView();
   if (kind == kProxyDefaults || kind == kServiceDefaults)
     KONSUL_RETURN_IF_ERROR(AddForDefaults(entries, entry, out));
-  if (kind == kHttpRoute) KONSUL_RETURN_IF_ERROR(AddForRoute(entries, entry, out));
+  if (kind == kHttpRoute || kind == kTcpRoute)
+    KONSUL_RETURN_IF_ERROR(AddForRoute(entries, entry, out));
   if (JsonView(entry, "PrioritizeByLocality")["Mode"].TextView() == "failover")
     out.push_back(absl::StrCat("PrioritizeByLocality", kNoLocality));
   if (OrdersByLocality(JsonView(entry, "FailoverPolicy")))

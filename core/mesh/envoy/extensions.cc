@@ -70,6 +70,7 @@ std::string AuthorizerCluster(Context& context, const central::Extension& extens
 Message Authorization(Context& context, const central::Extension& extension) {
   const JsonView config = extension.Config(), service = extension.Service();
   const std::string cluster = AuthorizerCluster(context, extension);
+  context.out.authorizers.insert(cluster);
   const JsonView own_timeout = service["Target"]["Timeout"];
   const Duration timeout = own_timeout ? own_timeout.Time() : kAuthorizerTimeout;
   Message filter("stat_prefix", config["StatPrefix"].Text("response"));

@@ -7,6 +7,7 @@
 #include <boost/json/object.hpp>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -24,10 +25,11 @@ using Resources = std::map<std::string, boost::json::object>;
 
 // All resources but the endpoints.
 struct Config {
-  Resources secrets;    // envoy.extensions.transport_sockets.tls.v3.Secret
-  Resources clusters;   // envoy.config.cluster.v3.Cluster
-  Resources listeners;  // envoy.config.listener.v3.Listener
-  Resources routes;     // envoy.config.route.v3.RouteConfiguration
+  Resources secrets;                  // envoy.extensions.transport_sockets.tls.v3.Secret
+  Resources clusters;                 // envoy.config.cluster.v3.Cluster
+  Resources listeners;                // envoy.config.listener.v3.Listener
+  Resources routes;                   // envoy.config.route.v3.RouteConfiguration
+  std::set<std::string> authorizers;  // the clusters that external authorization asks
   std::vector<std::string> problems;
 };
 

@@ -96,8 +96,22 @@ absl::Status ProxyConfig::Update(std::shared_ptr<const proxycfg::Snapshot> snaps
     if (!SameContent(node.mapped()->assignment, assignment)) node.mapped() = cache.Get(assignment);
     resources_[Type::kEndpoint].insert(std::move(node));
   }
+  for (const Type type : {Type::kCluster, Type::kEndpoint})
+    resources_[type].insert(retired_[type].begin(), retired_[type].end());
   snapshot_ = std::move(snapshot);
   return absl::OkStatus();
+}
+
+void ProxyConfig::RetireAuthorizers(std::set<std::string> current) {
+  const std::set<std::string> previous = std::exchange(authorizers_, std::move(current));
+  if (std::ranges::includes(authorizers_, previous)) return;
+  for (const Type type : {Type::kCluster, Type::kEndpoint}) {
+    retired_[type].clear();
+    for (const std::string& name : previous) {
+      const auto found = resources_[type].find(name);
+      if (found != resources_[type].end()) retired_[type].insert(*found);
+    }
+  }
 }
 
 absl::Status ProxyConfig::Generate(const proxycfg::Snapshot& snapshot,
@@ -136,6 +150,7 @@ absl::Status ProxyConfig::Generate(const proxycfg::Snapshot& snapshot,
       }
     }
   }
+  RetireAuthorizers(std::move(config.authorizers));
   next[Type::kEndpoint] = std::move(resources_[Type::kEndpoint]);
   resources_ = std::move(next);
   problems_ = std::move(config.problems);

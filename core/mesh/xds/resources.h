@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -59,9 +60,14 @@ class ProxyConfig {
 
  private:
   absl::Status Generate(const proxycfg::Snapshot& snapshot, fiber::Scheduler& scheduler);
+  void RetireAuthorizers(std::set<std::string> current);
 
   std::shared_ptr<const proxycfg::Snapshot> snapshot_;
   Resources resources_;
+  std::set<std::string> authorizers_;
+  // The clusters and endpoints of the previous authorizers. A draining listener still asks them,
+  // and would deny its requests without them.
+  Resources retired_;
   std::vector<std::string> problems_;
 };
 
