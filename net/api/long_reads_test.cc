@@ -12,7 +12,9 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "core/acl/policy/rules.h"
+#include "core/api/runtimes.h"
 #include "core/kv/entry.h"
+#include "core/mesh/config/exported_routing.h"
 #include "core/state/command.h"
 #include "core/state/scope.h"
 #include "gmock/gmock.h"
@@ -111,6 +113,8 @@ TEST_F(LongReadsTest, NoEndpointReadsMoreThanAPieceInATurn) {
   CountingStore store(store_, scheduler_);
   api::Node node(node_.env, PartsWith(store), {.long_reads = {.piece_bytes = 1}});
   node.agent = &agent_;
+  api::Runtimes runtimes(node);
+  runtimes.Add<mesh::ExportedRouting>();
   const Routes routes(node, features::AllEndpoints());
   int long_ones = 0;
   for (const api::Endpoint& endpoint : routes.router().endpoints()) {
