@@ -421,11 +421,11 @@ void Proxy::AddTargets(Route& route, bool plain, bool merged, Draft& draft) {
     }
     const std::string mode = central::GatewayModeOf(target);
     if (!name.peer.empty()) AddPeers(draft);
-    if (datacenter != registry_.datacenter && mode == "local") {
+    if (datacenter != registry_.datacenter && mode == "local")
       route.feeds.push_back(GatewaysOf(registry_.datacenter));
-    } else if (!name.peer.empty() || (datacenter != registry_.datacenter && mode == "remote")) {
+    // In any mode, a peer without gateways is dialed directly.
+    if (!name.peer.empty() || (datacenter != registry_.datacenter && mode == "remote"))
       route.feeds.push_back(GatewaysOf(datacenter, name.peer));
-    }
     for (size_t i = first; i < route.feeds.size(); ++i)
       route.feeds[i].failover = !primary.contains(id);
   }
