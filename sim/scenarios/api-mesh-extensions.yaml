@@ -28,6 +28,7 @@ spec:
     warns service-defaults | web | "EnvoyExtensions": {$(lua)} | .* until the service has an HTTP protocol
     warns service-defaults | web | "EnvoyExtensions": {$(http)} | .* denies all connections
     warns service-defaults | web | "Protocol": "http", "EnvoyExtensions": {$(lua), "EnvoyVersion": "> 1"} | .* applies whatever
+    warns service-defaults | web | "EnvoyExtensions": {"Name": "builtin/lua"} | .* has no effect: .* needs a Listener
     warns service-defaults | judge | "Protocol": "http", "EnvoyExtensions": {$(http)} | .* cannot authorize its own
     warns service-defaults | web | "EnvoyExtensions": {"Name": "builtin/lua", "Arguments": {$(script), "ProxyType": "api-gateway"}} | .* api-gateway "web" does not exist
     PUT /v1/config {"Kind": "api-gateway", "Name": "edge", "Listeners": {"Port": 80, "Protocol": "http"}}
@@ -61,7 +62,7 @@ spec:
       ~ @Konsul-Warning have no effect in a registration
 
     define refuses
-      PUT /v1/config {"Kind": "service-defaults", "Name": "web", "EnvoyExtensions": {"Name": "builtin/$(1)", "Arguments": {$(2)}}}
+      PUT /v1/config {"Kind": "service-defaults", "Name": "web", "EnvoyExtensions": {"Name": "builtin/$(1)", "Required": true, "Arguments": {$(2)}}}
         < $(3)
     end
     refuses lua | "Script": "x" | 500 needs a Listener and a Script

@@ -150,15 +150,16 @@ Status CheckDefaults(const Place& entry, Origin origin) {
 }
 
 // An extension that proxies cannot run is stored only if access does not depend on it.
-Status CheckExtensions(record::JsonView entry, Origin origin) {
+Status CheckExtensions(record::JsonView entry) {
   size_t index = 0;
   for (const record::JsonView each : entry["EnvoyExtensions"].List()) {
     const std::string path = absl::StrCat("EnvoyExtensions[", index++, "]");
     const Status status = ReadExtension(each, path).status();
     const bool is_optional = !each["Required"] && each["Name"].TextView() != central::kExtAuthz;
-    if (status.ok() || (is_optional && origin == Origin::kImport)) continue;
-    if (!absl::IsUnimplemented(status)) return status;
-    KONSUL_REFUSE_IF(!is_optional, Place(nullptr, path), "cannot be Required: ", status.message());
+    if (status.ok() || is_optional) continue;
+    KONSUL_REFUSE_IF(absl::IsUnimplemented(status), Place(nullptr, path),
+                     "cannot be Required: ", status.message());
+    return status;
   }
   return OkStatus();
 }
@@ -448,7 +449,7 @@ Status CheckRules(const boost::json::value& value, Origin origin, state::Pace& p
                        Bare(name) == "*" && origin != Origin::kImport,
                    name, "must be the name of a service, and not a wildcard");
   KONSUL_RETURN_IF_ERROR(CheckMeta(entry["Meta"]));
-  KONSUL_RETURN_IF_ERROR(CheckExtensions(record::JsonView(value), origin));
+  KONSUL_RETURN_IF_ERROR(CheckExtensions(record::JsonView(value)));
   if (kind == kProxyDefaults || kind == kServiceDefaults) return CheckDefaults(entry, origin);
   if (kind == kServiceResolver) return CheckResolver(entry, origin);
   if (kind == kServiceSplitter) return CheckSplitter(entry);
