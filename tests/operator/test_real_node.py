@@ -2,7 +2,6 @@
 
 import contextlib
 import itertools
-import json
 import os
 import signal
 import sys
@@ -201,22 +200,25 @@ class RealNode(node.Case):
         self.assertIsNone(self.k.get("services", "edge", "shop"))
 
     def check_the_operators_limits(self):
-        operator = f"--as=system:serviceaccount:{kube.SYSTEM}:{kube.OPERATOR}"
-        pod = "/spec/template/spec/"
-        for name, path, value, message in (
-            ("deployment/api", "/spec/replicas", 0, "name must belong"),
-            ("service/api", "/metadata/labels", {"konsul.io/gateway": "api"}, "name must belong"),
-            ("service/edge", "/spec/selector", {"app": "api"}, "only ClusterIP"),
-            ("service/edge", "/spec/externalIPs", ["192.0.2.1"], "only ClusterIP"),
-            ("deployment/edge", pod + "serviceAccountName", "api", "another ServiceAccount"),
-            ("deployment/edge", pod + "securityContext/sysctls/0/name", "kernel.msgmax", "additional fields"),
-            ("deployment/edge", pod + "initContainers/0/securityContext", {"privileged": True}, "restricted"),
-            ("deployment/edge", pod + "containers/0/lifecycle/preStop", {"httpGet": {"port": 1}}, "hooks"),
-            ("gateway/edge", "/spec/gatewayClassName", "other", "change the spec"),
+        token = self.k.kubectl("-n", kube.SYSTEM, "create", "token", kube.OPERATOR).strip()
+        headers = {"Authorization": f"Bearer {token}", "Content-Type": "application/json-patch+json"}
+        services, deployments = self.k.path("services", "shop"), self.k.path("deployments", "shop")
+        gateway = f"/apis/{GATEWAY_API}/namespaces/shop/gateways/edge"
+        edge, pod = f"{deployments}/edge", "/spec/template/spec/"
+        for target, path, value, message in (
+            (f"{deployments}/api", "/spec/replicas", 0, "name must belong"),
+            (f"{services}/api", "/metadata/labels", {"konsul.io/gateway": "api"}, "with the label"),
+            (f"{services}/edge", "/spec/selector", {"app": "api"}, "only ClusterIP"),
+            (f"{services}/edge", "/spec/externalIPs", ["192.0.2.1"], "only ClusterIP"),
+            (edge, pod + "serviceAccountName", "api", "another ServiceAccount"),
+            (edge, pod + "securityContext/sysctls/0/name", "kernel.msgmax", "additional fields"),
+            (edge, pod + "initContainers/0/securityContext", {"privileged": True}, "restricted"),
+            (edge, pod + "containers/0/lifecycle/preStop", {"httpGet": {"port": 1}}, "hooks"),
+            (gateway, "/spec/gatewayClassName", "other", "change the spec"),
         ):
-            patch = json.dumps([{"op": "add", "path": path, "value": value}])
-            with self.subTest(path), self.assertRaisesRegex(AssertionError, f"denied request: .*{message}"):
-                self.shop.kubectl(operator, "patch", name, "--dry-run=server", "--type=json", "-p", patch)
+            patch = [{"op": "add", "path": path, "value": value}]
+            with self.subTest(path), self.assertRaisesRegex(kube.ApiError, f"denied request: .*{message}"):
+                kube.exchange(self.k.connect(60), "PATCH", f"{target}?dryRun=All", patch, headers)
 
     def test_peers_call_through_the_mesh_gateway(self):
         self.k.patch("konsulclusters", "main", {"spec": {"meshGateway": {"replicas": 1}, "peering": {}}})
