@@ -2,6 +2,7 @@
 
 import contextlib
 import itertools
+import json
 import os
 import signal
 import sys
@@ -191,13 +192,54 @@ class RealNode(node.Case):
         with self.shop.load(None, url) as seen:
             self.shop.kubectl("rollout", "restart", "deployment/edge", "deployment/api")
             self.shop.wait_rollout("edge", "api")
-            time.sleep(15)  # until the old pods have stopped
+            time.sleep(30)  # until the old pods have stopped
         self.assertEqual(set(seen), {"one"}, seen)
         self.check_the_operators_limits()
+        self.check_that_mistakes_stay_local(url, spec)
         self.shop.kubectl("delete", "gateway/edge")
         for kind in ("api-gateway", "http-route", "tcp-route"):
             self.assertEqual(self.konsul.request("GET", f"/v1/config/{kind}"), [])
         self.assertIsNone(self.k.get("services", "edge", "shop"))
+
+    def check_that_mistakes_stay_local(self, url, spec):
+        files = (f"{self.k.directory}/weak.crt", f"{self.k.directory}/weak.key")
+        request = ("req", "-x509", "-newkey", "rsa:1024", "-nodes", "-subj", "/CN=weak")
+        self.k.run("openssl", *request, "-out", files[0], "-keyout", files[1])
+        self.shop.kubectl("create", "secret", "tls", "weak", f"--cert={files[0]}", f"--key={files[1]}")
+        weak = {
+            "name": "weak",
+            "port": 443,
+            "protocol": "HTTPS",
+            "tls": {"certificateRefs": [{"name": "weak"}]},
+        }
+        spec = spec | {"listeners": [*spec["listeners"], weak]}
+        self.shop.kubectl("patch", "gateway/edge", "--type=merge", "-p", json.dumps({"spec": spec}))
+        wait(lambda: "at least 2048 bits" in str(self.shop.get("gateway/edge")["status"]), "the refusal", 30)
+        self.assertEqual(fetch(url), "one")
+        # A refused change must not keep a backend that the route may no longer use.
+        host = {
+            "type": "RequestHeaderModifier",
+            "requestHeaderModifier": {"set": [{"name": "Host", "value": "a"}]},
+        }
+        rules = [{"filters": [host], "backendRefs": [{"name": "api", "namespace": "far", "port": 80}]}]
+        self.shop.kubectl(
+            "patch", "httproute/api", "--type=merge", "-p", json.dumps({"spec": {"rules": rules}})
+        )
+        wait(lambda: "UnsupportedValue" in str(self.shop.get("httproute/api")["status"]), "the refusal", 30)
+        self.assertEqual(self.konsul.request("GET", "/v1/config/http-route"), [])
+
+    def test_a_pod_without_a_port_gets_no_calls(self):
+        worker = {"name": "app-8080", "image": "busybox:1"}
+        pod = template("api", [worker], {"konsul.io/cluster": "konsul/main"}, app="worker")
+        pod["spec"]["terminationGracePeriodSeconds"] = 5
+        self.shop.create(resource("v1", "Pod", "worker", pod["spec"], **pod["metadata"]))
+        self.addCleanup(self.shop.kubectl, "delete", "pod/worker")
+        with self.shop.load("web", self.api) as seen:
+            self.shop.wait_for("Ready", "pod/worker")
+            time.sleep(15)  # All checks of its proxy pass by now.
+        self.assertEqual(set(seen), {"one"}, seen)
+        instances = self.konsul.request("GET", "/v1/catalog/service/api")
+        self.assertIn("worker", [each["ServiceMeta"]["pod-name"] for each in instances])
 
     def check_the_operators_limits(self):
         token = self.k.kubectl("-n", kube.SYSTEM, "create", "token", kube.OPERATOR).strip()

@@ -75,13 +75,13 @@ def template(account: str, containers: list[Json], annotations: dict[str, str], 
 
 
 def application(name: str, pod: Json) -> list[Json]:
-    """A Deployment with its ServiceAccount and Service."""
+    """A Deployment with its ServiceAccount and Service, which comes last as in many manifests."""
     account, labels = pod["spec"]["serviceAccountName"], pod["metadata"]["labels"]
     service = {"selector": {"app": account}, "ports": [{"port": 80, "targetPort": "http-8080"}]}
     return [
         resource("v1", "ServiceAccount", account),
-        resource("v1", "Service", account, service),
         resource("apps/v1", "Deployment", name, {"selector": {"matchLabels": labels}, "template": pod}),
+        resource("v1", "Service", account, service),
     ]
 
 

@@ -108,6 +108,31 @@ func readiness(pod *corev1.Pod) string {
 	return agentpod.Ready
 }
 
+// readinessKeys keeps calls away from a pod without a port, such as a Job, if other pods of its service
+// have one. A service that only makes calls stays healthy.
+func readinessKeys(c *v1alpha1.KonsulCluster, pods []corev1.Pod) map[string]string {
+	served, callers := map[types.NamespacedName]bool{}, map[string]types.NamespacedName{}
+	keys := map[string]string{}
+	for _, pod := range pods {
+		key := agentpod.ReadinessPrefix + string(pod.UID)
+		keys[key] = readiness(&pod)
+		for _, service := range agentpod.Services(&pod) {
+			name := types.NamespacedName{Namespace: c.KonsulNamespace(pod.Namespace), Name: service.Name}
+			if service.Port == 0 {
+				callers[key] = name
+			} else {
+				served[name] = true
+			}
+		}
+	}
+	for key, name := range callers {
+		if served[name] {
+			keys[key] = agentpod.Unready
+		}
+	}
+	return keys
+}
+
 func (p *pass) publishReadiness(ctx context.Context, pods []corev1.Pod) error {
 	kv := p.konsul.WithNamespace(agentpod.KeyNamespace).KV
 	entries, err := kv.List(ctx, agentpod.ReadinessPrefix)
@@ -119,8 +144,7 @@ func (p *pass) publishReadiness(ctx context.Context, pods []corev1.Pod) error {
 		stored[entry.Key] = string(entry.Value)
 	}
 	var ops []konsul.KVOp
-	for _, pod := range pods {
-		key, want := agentpod.ReadinessPrefix+string(pod.UID), readiness(&pod)
+	for key, want := range readinessKeys(p.cluster, pods) {
 		if stored[key] != want {
 			ops = append(ops, konsul.KVOp{Verb: "set", Key: key, Value: []byte(want)})
 		}

@@ -22,6 +22,7 @@ import (
 type backend struct {
 	namespace, name string // in Konsul
 	problem         *problem
+	warning         *problem // that does not keep it from being used
 }
 
 func (b backend) isUsable() bool { return b.name != "" && b.problem == nil }
@@ -141,10 +142,13 @@ func (p *pass) findService(ctx context.Context, key backendKey) (backend, error)
 		return backend{}, nil
 	case len(selected) > 1:
 		return notFound("leads to several mesh services; give its pods one ServiceAccount"), nil
-	case selected[0] != key.service.Name && slices.Contains(others, selected[0]) && ends.selector != nil:
-		return notFound("selects only some pods of the mesh service " + selected[0] + "; give these their own ServiceAccount"), nil
 	}
-	return backend{namespace: p.cluster.KonsulNamespace(key.service.Namespace), name: selected[0]}, nil
+	found := backend{namespace: p.cluster.KonsulNamespace(key.service.Namespace), name: selected[0]}
+	if ends.selector != nil && slices.Contains(others, found.name) {
+		found.warning = newProblem(unsupportedValue, "Service %s selects only some pods of the mesh service %s, but all of them get "+
+			"its requests; give the others their own ServiceAccount", key.service, found.name)
+	}
+	return found, nil
 }
 
 // checkProtocol finds the backends for which Konsul would stop serving the whole route.

@@ -27,6 +27,7 @@ type route struct {
 	parents    []parent
 	refused    *problem // by all listeners
 	unresolved *problem
+	advice     string // the message of Accepted, while that is true
 }
 
 type parent struct {
@@ -171,7 +172,9 @@ func (p *pass) declareRoute(ctx context.Context, r *route) error {
 	body["Parents"] = parents
 	p.entries = append(p.entries, owned.Declared{Kind: kind, Name: p.entryName(client.ObjectKeyFromObject(r)), Body: body,
 		Refused: func(err error) {
-			r.refused = newProblem(unsupportedValue, "%v; any earlier version stays in effect", err)
-		}})
+			r.refused = newProblem(unsupportedValue, "%v", err)
+		},
+		Supersedes: r.unresolved != nil, // The earlier version may use a ReferenceGrant that is gone.
+	})
 	return nil
 }

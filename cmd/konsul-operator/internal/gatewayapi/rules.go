@@ -11,6 +11,9 @@ import (
 	gw "sigs.k8s.io/gateway-api/apis/v1"
 )
 
+// After this time, the backend's own proxy ends a request by default.
+const sidecarTimeout = 15 * time.Second
+
 func (r *route) warn(found *problem) { r.unresolved = cmp.Or(r.unresolved, found) }
 
 // tcpBody returns nil if the route has no service.
@@ -21,7 +24,7 @@ func (p *pass) tcpBody(ctx context.Context, r *route) (object, error) {
 	}
 	reference := r.Spec.Rules[0].BackendRefs[0]
 	target, err := p.resolve(ctx, r, reference.BackendObjectReference)
-	if r.warn(target.problem); err != nil || !target.isUsable() || valueOr(reference.Weight, 1) == 0 {
+	if r.warn(cmp.Or(target.problem, target.warning)); err != nil || !target.isUsable() || valueOr(reference.Weight, 1) == 0 {
 		return nil, err
 	}
 	return object{"Services": []object{{"Name": target.name, "Namespace": target.namespace}}}, nil
@@ -36,7 +39,11 @@ func (p *pass) httpBody(ctx context.Context, r *route) (object, error) {
 			r.warn(newProblem(unsupportedValue, "retry and sessionPersistence are not supported, and have no effect"))
 		}
 		if rule.Timeouts != nil {
-			filters["TimeoutFilter"] = object{"RequestTimeout": min(timeout(rule.Timeouts.Request), timeout(rule.Timeouts.BackendRequest))}
+			limit := min(timeout(rule.Timeouts.Request), timeout(rule.Timeouts.BackendRequest))
+			filters["TimeoutFilter"] = object{"RequestTimeout": limit}
+			if limit > sidecarTimeout {
+				r.advice = "For requests of more than 15 s, also set localRequestTimeoutMs in the backend's ServiceDefaults"
+			}
 		}
 		var matches []object
 		for _, match := range rule.Matches {
@@ -69,7 +76,7 @@ func (p *pass) addServices(ctx context.Context, r *route, references []gw.HTTPBa
 		if err != nil {
 			return err
 		}
-		if r.warn(target.problem); valueOr(reference.Weight, 1) == 0 {
+		if r.warn(cmp.Or(target.problem, target.warning)); valueOr(reference.Weight, 1) == 0 {
 			continue
 		}
 		service := r.filters(reference.Filters)
@@ -79,12 +86,12 @@ func (p *pass) addServices(ctx context.Context, r *route, references []gw.HTTPBa
 			service["Name"], service["Namespace"] = target.name, target.namespace
 		} else {
 			status = target.status()
-			service["Filters"] = object{"Respond": object{"Status": status}}
+			respond(service, status)
 		}
 		services = append(services, service)
 	}
 	if !usable.isUsable() {
-		rule["Filters"] = object{"Respond": object{"Status": status}}
+		respond(rule, status)
 		return nil
 	}
 	for _, service := range services {
@@ -94,6 +101,11 @@ func (p *pass) addServices(ctx context.Context, r *route, references []gw.HTTPBa
 	}
 	rule["Services"] = services
 	return nil
+}
+
+// respond keeps the header changes of a rule or service, so that Konsul checks them before the backend has pods.
+func respond(owner object, status int) {
+	owner["Filters"] = object{"Respond": object{"Status": status}, "Headers": owner["Filters"].(object)["Headers"]}
 }
 
 func matchOf(match gw.HTTPRouteMatch) object {

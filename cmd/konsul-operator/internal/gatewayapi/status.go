@@ -107,7 +107,9 @@ func (c *controller) reportRoute(ctx context.Context, r *route, gateway client.O
 		if i < 0 {
 			i, statuses = len(statuses), append(statuses, gw.RouteParentStatus{ParentRef: each.reference, ControllerName: controllerName})
 		}
-		meta.SetStatusCondition(&statuses[i].Conditions, conditionOf("Accepted", cmp.Or(each.refused, r.refused), r.Generation))
+		accepted := conditionOf("Accepted", cmp.Or(each.refused, r.refused), r.Generation)
+		accepted.Message = cmp.Or(accepted.Message, r.advice)
+		meta.SetStatusCondition(&statuses[i].Conditions, accepted)
 		meta.SetStatusCondition(&statuses[i].Conditions, conditionOf("ResolvedRefs", r.unresolved, r.Generation))
 	}
 	if equality.Semantic.DeepEqual(statuses, r.Status.Parents) {

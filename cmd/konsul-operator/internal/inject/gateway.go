@@ -32,8 +32,8 @@ func Gateway(c *v1alpha1.KonsulCluster, meta metav1.ObjectMeta, kind string, ser
 	bootstrap, envoy := envoyContainers(c, 0, flags)
 	envoy.Command = append(envoy.Command, "--concurrency", "2")
 	envoy.ReadinessProbe = &corev1.Probe{ProbeHandler: envoy.LivenessProbe.ProbeHandler, PeriodSeconds: 2, TimeoutSeconds: 5}
-	// Load balancers need time to stop sending connections.
-	envoy.Lifecycle = &corev1.Lifecycle{PreStop: &corev1.LifecycleHandler{Sleep: &corev1.SleepAction{Seconds: 10}}}
+	// Load balancers get 10 s to stop sending connections, and the last requests their default timeout.
+	envoy.Lifecycle = &corev1.Lifecycle{PreStop: &corev1.LifecycleHandler{Sleep: &corev1.SleepAction{Seconds: 25}}}
 	for _, container := range []*corev1.Container{&agent, &bootstrap, &envoy} {
 		complete(container, c, agentpod.Restricted())
 	}

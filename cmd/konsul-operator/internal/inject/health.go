@@ -44,7 +44,7 @@ func liveness(handler corev1.ProbeHandler) *corev1.Probe {
 // key, as after a restore, changes nothing. The agent's probe asks only the agent, so that an outage of the
 // servers makes no pod unready.
 func (r *request) followReadiness(agent *corev1.Container, namespace string) {
-	if !r.servesTraffic() {
+	if len(r.services) == 0 {
 		return
 	}
 	encode := func(value string) string { return base64.StdEncoding.EncodeToString([]byte(value)) }
@@ -60,6 +60,9 @@ func (r *request) followReadiness(agent *corev1.Container, namespace string) {
 		healthy = append(healthy, fmt.Sprintf(`call GET "/v1/agent/health/service/id/%s?format=text&ns=%s"`, id, namespace))
 	}
 	agent.Env = append(agent.Env, corev1.EnvVar{Name: "AGENT_READINESS", Value: handler})
+	if !r.servesTraffic() {
+		return
+	}
 	agent.ReadinessProbe = &corev1.Probe{
 		ProbeHandler: bash(callAgent + strings.Join(healthy, " && ")), PeriodSeconds: 3, TimeoutSeconds: 5, FailureThreshold: 2,
 	}

@@ -119,13 +119,11 @@ func agentContainer(c *v1alpha1.KonsulCluster, namespace string, forEnvoy bool, 
 func (r *request) definition(i int) object {
 	name, port := r.services[i].Name, r.services[i].Port
 	service := object{"name": name, "tags": append([]string{}, r.tags...), "meta": r.meta}
-	if port != 0 {
-		checks := []object{{"id": readinessCheck + name, "name": "Kubernetes readiness", "ttl": "87600h"}}
-		if !r.consul {
-			checks = append(checks, object{"id": "service:" + name, "name": "Port", "tcp": fmt.Sprint("localhost:", port), "interval": "5s"})
-		}
-		service["port"], service["checks"] = port, checks
+	checks := []object{{"id": readinessCheck + name, "name": "Kubernetes readiness", "ttl": "87600h"}}
+	if port != 0 && !r.consul {
+		checks = append(checks, object{"id": "service:" + name, "name": "Port", "tcp": fmt.Sprint("localhost:", port), "interval": "5s"})
 	}
+	service["port"], service["checks"] = port, checks
 	if r.mode == agentMode {
 		return service
 	}

@@ -11,7 +11,6 @@ import (
 
 	"gomodules.xyz/jsonpatch/v2"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -72,7 +71,7 @@ func (h Handler) readRedirection(ctx context.Context, r *request) error {
 	return r.err
 }
 
-// completeRedirection must run after readServices. The services are those of the pod's namespace.
+// completeRedirection must run after readServices. The services are those that select the pod.
 func (r *request) completeRedirection(services []corev1.Service) {
 	r.findClusterIP(services)
 	r.exclude()
@@ -134,10 +133,6 @@ func (r *request) findClusterIP(services []corev1.Service) {
 	}
 	pod, own := r.pod, r.services[0]
 	name := cmp.Or(r.get(consulPrefix+"kubernetes-service"), own.Name)
-	services = slices.DeleteFunc(services, func(s corev1.Service) bool {
-		_, err := netip.ParseAddr(s.Spec.ClusterIP)
-		return err != nil || len(s.Spec.Selector) == 0 || !labels.SelectorFromSet(s.Spec.Selector).Matches(labels.Set(pod.Labels))
-	})
 	i := slices.IndexFunc(services, func(s corev1.Service) bool { return s.Name == name || len(services) == 1 })
 	if i < 0 {
 		r.warnings = append(r.warnings, fmt.Sprintf("the mesh cannot route a cluster IP to this pod; "+

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"net/http"
 	"net/url"
 	"slices"
@@ -33,8 +34,10 @@ func Entry(kind, name string, body any) Set {
 type Declared struct {
 	Kind, Name string
 	Body       map[string]any
-	// Refused receives the Failure if Konsul refuses the entry. The others are still written.
+	// Refused receives the error if Konsul does not store the entry. The others are still written.
 	Refused func(error)
+	// Whether a stored version must not outlast a refusal of this one.
+	Supersedes bool
 }
 
 // Entries declares config entries, which are created in this order. It has no probe for a Watcher.
@@ -54,10 +57,13 @@ func Entries(list []Declared) Set {
 		write := found.write
 		found.write = func(claim op) error {
 			err := write(claim)
-			if Reason(err) == "" {
+			if _, isResponse := errors.AsType[serverError](err); !isResponse && Reason(err) == "" {
 				return err
 			}
 			declared[record].Refused(err)
+			if declared[record].Supersedes && found.exists {
+				return found.remove(claim)
+			}
 			return nil
 		}
 		return found, err

@@ -106,6 +106,11 @@ func (b *batch) write(request konsul.Request, in any) error {
 	case refused.MatchString(body):
 		return Fail(Rejected, "%s", body)
 	default:
-		return fmt.Errorf("%s %s: %s", request.Method, request.Path, body)
+		return serverError(fmt.Sprintf("%s %s: %s", request.Method, request.Path, body))
 	}
 }
+
+// serverError is a response with status 500 that may be a refusal or a passing fault.
+type serverError string
+
+func (e serverError) Error() string { return string(e) }
