@@ -184,6 +184,10 @@ absl::StatusOr<Context> MakeContext(const PortSettings& settings, const Material
 
 absl::Status UseMaterial(SSL_CTX& context, const PortSettings& settings, const Material& material) {
   for (const Certificate& authority : CertificatesIn(material.authorities)) {
+    // This fills OpenSSL's cache of the extensions. Handshakes on two threads would otherwise share
+    // it through an atomic flag that ThreadSanitizer cannot see.
+    X509_check_purpose(authority.get(), -1, 0);
+    ERR_clear_error();
     KONSUL_CHECK(X509_STORE_add_cert(SSL_CTX_get_cert_store(&context), authority.get()) == 1);
   }
   return material.certificate.empty() ? absl::OkStatus()

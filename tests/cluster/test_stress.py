@@ -114,8 +114,9 @@ class Stress(SecuredTest):
             for name, check in admin.request("GET", "/v1/agent/checks").json().items()))
         names = [read(each) for each in pathlib.Path(f"/proc/{server.process.pid}/task").glob("*/comm")]
         self.assertEqual([names.count("konsul-io\n"), names.count("konsul-tls\n")], [io_threads] * 2)
-        self.assertEqual(server.stop(), 0)
-        self.assertNotIn("Sanitizer", server.log())
+        code = server.stop()
+        self.assertNotIn("Sanitizer", server.log())  # first, because it prints the whole report
+        self.assertEqual(code, 0)
         verified = server.ctl("audit", "verify", str(audit))
         self.assertEqual(verified.returncode, 0, verified)
         logged = "".join(read(each) for each in audit.iterdir())
