@@ -190,10 +190,6 @@ Result ExportService(Api& api, const Parsed& parsed) {
     Outcome outcome = Outcome::Ok(
         absl::StrCat("Exported ", name.Text(), " to ", absl::StrJoin(peers, ", "), "\n"));
     WarnOfUnknownNames(api, parsed, outcome, "name");
-    for (const std::string& peer : peers) {
-      if (IsMissing(api, "/v1/peering/" + peer))
-        outcome.AddNote(absl::StrCat("Warning: there is no peering ", JsonString(peer), "."));
-    }
     return outcome;
   }
   return Outcome::Failed("The exported-services config entry keeps changing; try again");

@@ -127,6 +127,7 @@ bool IsLost(const state::ReadTxn& txn, absl::string_view peer, WallTime now);
 // For mesh::ImportedRouting.
 mesh::ImportedRouting::Watch WatchRouting;
 mesh::ImportedRouting::Find FindRouting;
+mesh::ImportedRouting::LacksPeering LacksPeering;
 
 // Local rules cannot name a peer's services, so a token reads all imports or none.
 bool ReadsImports(const policy::Authorizer& rights);

@@ -39,7 +39,7 @@ std::optional<Peering> Latest(api::Node& node, const Peering& peering) {
 void AddRuntimes(api::Runtimes& runtimes) {
   if (!runtimes.settings().Get<Options>().enabled) return;
   runtimes.Add<api::ImportedReads>(ImportedEndpoints());
-  runtimes.Add<mesh::ImportedRouting>(&WatchRouting, &FindRouting);
+  runtimes.Add<mesh::ImportedRouting>(&WatchRouting, &FindRouting, &LacksPeering);
   runtimes.Add<Links>();
 }
 

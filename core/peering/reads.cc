@@ -202,6 +202,15 @@ absl::StatusOr<std::optional<mesh::Entry>> FindRouting(const state::ReadTxn& txn
   return mesh::Entry{item->type, name.Key(), std::move(item->entry)};
 }
 
+bool LacksPeering(const Call& call, const state::ReadTxn& txn, absl::string_view peer) {
+  const policy::Authorizer* const rights = call.caller.filter();
+  const bool may_know = rights == nullptr || ReadsImports(*rights) ||
+                        rights->Decide(api::Resource::kPeering, "", api::Access::kRead).allowed;
+  if (!may_know) return false;
+  const auto row = state::FindRow<Peering>(txn, peer);
+  return row.ok() && !row->has_value();
+}
+
 bool ReadsImports(const policy::Authorizer& rights) {
   const auto reads_all = [&](api::Resource resource) {
     return rights.DecidePrefix(resource, "", api::Access::kRead).allowed;

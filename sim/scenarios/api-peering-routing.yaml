@@ -60,7 +60,13 @@ spec:
     entry service-splitter | blue | "Namespace":"team","Splits":{"Weight":100,"Service":"hidden"}
     entry service-splitter | api | "Splits":{"Weight":100,"Service":"green","Namespace":"team"}
     entry service-router | api | "Routes":{"Match":{"HTTP":{"PathPrefix":"/b"}},"Destination":{"Service":"blue","Namespace":"team","ServiceSubset":"v1"}}
+    entry service-resolver | typo | "Failover":{"*":{"Targets":[{"Peer":"near"},{"Peer":"naer"}]}}
+      ~ @Konsul-Warning Peer "naer" has no effect in dc2
+    entry exported-services | default | "Services":{"Name":"api","Consumers":[{"Peer":"near"},{"Peer":"naer"}]}
+      ~ @Konsul-Warning Peer "naer" has no effect in dc2
+    DELETE /v1/config/service-resolver/typo
     entry exported-services | default | "Services":{"Name":"$(any api | *)","Consumers":{"Peer":"near"}}
+      == @Konsul-Warning null
     define exported
       on dc2-n1
       GET /v1/mesh/service-config/$(1)?ns=team

@@ -32,12 +32,14 @@
 #include "core/mesh/config/api_gateway.h"
 #include "core/mesh/config/chain_parts.h"
 #include "core/mesh/config/entry.h"
+#include "core/mesh/config/exported_routing.h"
 #include "core/mesh/config/feature.h"
 #include "core/mesh/config/fields.h"
 #include "core/mesh/config/place.h"
 #include "core/mesh/config/request.h"
 #include "core/mesh/config/schema.h"
 #include "core/mesh/config/store.h"
+#include "core/mesh/config/tenancy.h"
 #include "core/mesh/config/warnings.h"
 #include "core/mesh/defaults/name.h"
 #include "core/portal/model/profile.h"
@@ -131,13 +133,28 @@ absl::Status CheckCertificate(const Call& call, const Entry& entry) {
   return mesh->options.pki->CheckKey(certificate, Place(&json)["PrivateKey"].text());
 }
 
+// Adds a warning for each peer of the entry that may be misspelt.
+void WarnOfUnknownPeers(Call& call, const state::ReadTxn& tables, const Entry& entry,
+                        std::vector<std::string>& warnings) {
+  const auto* const imports = call.node.root.Find<ImportedRouting>();
+  if (imports == nullptr || (entry.kind != kExportedServices && !HasQualifiedNames(entry))) return;
+  for (const std::string& peer : PeersIn(entry.Json())) {
+    if (warnings.size() >= kWarningsMax) return;
+    if (!imports->lacks_peering(call, tables, peer)) continue;
+    warnings.push_back(absl::StrCat("Peer ", InQuotes(peer), " has no effect in ",
+                                    call.node.options.datacenter,
+                                    " until there is a peering of that name."));
+  }
+}
+
 // With the warnings about the entry that is stored under `key`.
 Answer WithWarnings(Call& call, const std::string& key, http::Response response) {
   const api::FrozenTables tables(call.node.long_reads, call.node.store);
   KONSUL_ASSIGN_OR_RETURN(const auto entry, state::FindRow<Entry>(tables, key));
   if (!entry || entry->kind == kServiceIntentions) return response;
   StoredEntries entries(tables);
-  KONSUL_ASSIGN_OR_RETURN(const auto warnings, WarningsOf(entries, entry->Json()));
+  KONSUL_ASSIGN_OR_RETURN(auto warnings, WarningsOf(entries, entry->Json()));
+  WarnOfUnknownPeers(call, tables, *entry, warnings);
   for (const std::string& each : warnings) {
     response.headers.Add(api::kWarningHeader,
                          absl::StrCat(NameOf(entry->kind, entry->name), ": ", each));

@@ -57,10 +57,15 @@ struct ImportedRouting final : api::Runtime {
   using Find = absl::StatusOr<std::optional<Entry>>(const state::ReadTxn& txn,
                                                     absl::string_view kind, const Name& name,
                                                     Index& index);
-  ImportedRouting(api::Node&, Watch* watch_in, Find* find_in) : watch(watch_in), find(find_in) {}
+  // False also if the caller may not know. Suspends as `txn` does.
+  using LacksPeering = bool(const api::Call& call, const state::ReadTxn& txn,
+                            absl::string_view peer);
+  ImportedRouting(api::Node&, Watch* watch_in, Find* find_in, LacksPeering* lacks_peering_in)
+      : watch(watch_in), find(find_in), lacks_peering(lacks_peering_in) {}
 
   Watch* const watch;
   Find* const find;
+  LacksPeering* const lacks_peering;
 };
 
 // The peers to which the exported-services entry gives the service with this key. Never suspends.

@@ -102,6 +102,20 @@ void UnfoldNames(json::object& entry) {
               [&](json::object& owner, const char* member) { UnfoldName(owner, member, always); });
 }
 
+std::set<std::string> PeersIn(json::object entry) {
+  std::set<std::string> peers;
+  if (const KindFields* kind = FindKind(JsonView(entry, "Kind").TextView())) {
+    ForEachName(kind->fields, entry, [&](json::object& owner, const char* member) {
+      peers.insert(Name::FromKey(JsonView(owner, member).TextView()).peer);
+    });
+  }
+  for (const JsonView service : JsonView(entry, "Services").List()) {
+    for (const JsonView each : service["Consumers"].List()) peers.insert(each["Peer"].Text());
+  }
+  peers.erase("");
+  return peers;
+}
+
 bool HasQualifiedNames(const Entry& entry) {
   return !Name::FromKey(entry.name).in_default() || absl::StrContains(entry.body, "\"\\u001f");
 }

@@ -4,6 +4,7 @@
 #ifndef KONSUL_CORE_MESH_CONFIG_TENANCY_H_
 #define KONSUL_CORE_MESH_CONFIG_TENANCY_H_
 
+#include <set>
 #include <string>
 
 #include "core/mesh/config/entry.h"
@@ -16,6 +17,8 @@ absl::Status FoldNames(boost::json::object& entry, const std::string& space);
 void UnfoldNames(boost::json::object& entry);
 // The same for the one name in `member`. It shows the default namespace only with `always`.
 void UnfoldName(boost::json::object& object, const char* member, bool always);
+// The peers that it exports to, or whose services it names.
+std::set<std::string> PeersIn(boost::json::object entry);
 // Whether it belongs to or names another namespace than the default, or a peer's service.
 bool HasQualifiedNames(const Entry& entry);
 // The feature level that all servers need for it.
