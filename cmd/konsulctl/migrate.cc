@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -149,7 +150,7 @@ void DropEmptyMembers(boost::json::value& value) {
   boost::json::object kept;
   for (auto& member : value.get_object()) {
     const absl::string_view key(member.key().data(), member.key().size());
-    if (!std::ranges::contains(kKeptWhole, key)) DropEmptyMembers(member.value());
+    if (!absl::c_linear_search(kKeptWhole, key)) DropEmptyMembers(member.value());
     const record::JsonView view(member.value());
     if (!view.IsEmpty()) kept[member.key()] = std::move(member.value());
   }

@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
@@ -42,7 +43,7 @@ Claim Forwarded(const Call& call, Kind kind) {
   const http::Request& request = call.request;
   Claim claim = {kind, {.method = request.method, .path = request.path, .body = request.body}};
   for (const http::QueryParameter& each : request.query) {
-    if (!std::ranges::contains(kOwnParameters, each.key)) claim.request.query.push_back(each);
+    if (!absl::c_linear_search(kOwnParameters, each.key)) claim.request.query.push_back(each);
   }
   return claim;
 }

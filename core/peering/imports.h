@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/algorithm/container.h"
 #include "core/api/list.h"
 #include "core/catalog/answers.h"
 #include "core/mesh/config/exported_routing.h"
@@ -57,7 +58,7 @@ struct Item {
   uint64_t digest = 0;  // of the JSON that the peer sent
   uint64_t create_index = 0, modify_index = 0;
 
-  bool is_entry() const { return std::ranges::contains(mesh::kRoutingKinds, type); }
+  bool is_entry() const { return absl::c_linear_search(mesh::kRoutingKinds, type); }
   bool is_instance() const { return type != kCluster && type != kService && !is_entry(); }
   // Removes what must not cross a cluster's boundary, in either direction.
   void Redact();

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/check.h"
 #include "core/base/status.h"
@@ -130,7 +131,7 @@ class Pool final : public migration::Link {
     KONSUL_ASSIGN_OR_RETURN(auto plain, env_.network.Dial(address, deadline));
     auto stream = means_.node_tls->Connect(std::move(plain), /*with_certificate=*/true, name);
     KONSUL_RETURN_IF_ERROR(stream->Handshake(deadline));
-    if (!stream->peer_names() || !std::ranges::contains(*stream->peer_names(), name))
+    if (!stream->peer_names() || !absl::c_linear_search(*stream->peer_names(), name))
       return absl::UnavailableError(absl::StrCat("its certificate is not for ", name));
     return stream;
   }

@@ -20,6 +20,7 @@
 #include <variant>
 #include <vector>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
@@ -285,7 +286,7 @@ class MigrationWorkload final : public Workload {
     context_.closed.clear();
     for (const size_t site : {kKonsulSite, kConsulSite}) {
       for (const env::Endpoint& each : context_.sites[site].entrances) {
-        if (std::ranges::contains(sites, site)) {
+        if (absl::c_linear_search(sites, site)) {
           context_.servers.push_back(each);
         } else {
           context_.closed.insert(each.host);

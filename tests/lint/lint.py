@@ -21,6 +21,11 @@ HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 PLUGIN_SOURCE = "tests/lint/skip_system_headers.cc"
 PLUGIN = ROOT / "build/tools/clang-tidy/plugin.so"  # built by .ci/install-tools
+NOT_IN_PACKAGED_LIBRARY = (
+    r"ranges::(contains|to|fold_\w+|starts_with|ends_with|find_last\w*|iota)\b"
+    r"|views::(zip|enumerate|chunk|slide|adjacent|pairwise|cartesian|join_with|stride|repeat|as_)"
+    r"|std::(print|println|format|flat_map|flat_set|generator|forward_like|from_range|bind_back)\b"
+    r"|\.(append|insert|assign)_range\(")
 sys.path.insert(0, str(HERE.parent / "layering"))
 
 from tree import source_files, table_lines  # noqa: E402
@@ -99,6 +104,15 @@ def clang_tidy(build, sources, headers):
         yield lint, names, file
 
 
+def uses_only_the_packaged_library(files):
+    """`make dist` links Debian's libstdc++, which is older than that of the other builds."""
+    found = [f"{name}: {match[0]}" for name in files
+             for match in re.finditer(NOT_IN_PACKAGED_LIBRARY, (ROOT / name).read_text())]
+    if found:
+        print("libstdc++ 12, which the packages use, lacks these:", *found, sep="\n")
+    return not found
+
+
 def go_is_formatted(files):
     wrong = subprocess.check_output(["gofmt", "-l", *files], cwd=ROOT, text=True)
     if wrong:
@@ -131,6 +145,7 @@ def main():
     jobs = [(passes, "ruff", "check", "--no-cache", f"--config={HERE}/ruff.toml", *ending(".py")),
             (passes, "mypy", "--strict", f"--cache-dir={build}/mypy", *typed),
             (passes, "shellcheck", *shell),
+            (uses_only_the_packaged_library, source_files(ROOT, ".cc") + source_files(ROOT, ".h")),
             (go_is_formatted, ending(".go")),
             *go_vet(ending(".go")),
             *clang_tidy(build, ending(".cc"), ending(".h"))]

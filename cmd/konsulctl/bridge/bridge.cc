@@ -4,6 +4,7 @@
 #include <boost/json.hpp>
 #include <utility>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -93,7 +94,7 @@ boost::json::object Bridge::Report(absl::string_view phase) {
   std::vector<std::string> problems;
   for (const auto& [path, why] : objects_->refused()) {
     problems.push_back(absl::StrCat(path, ": ", why));
-    if (!std::ranges::contains(progress_.problems, problems.back()))
+    if (!absl::c_linear_search(progress_.problems, problems.back()))
       listener_.warn(problems.back());
   }
   for (const auto& [name, retry] : retries_) {

@@ -4,6 +4,7 @@
 #include <boost/json.hpp>
 #include <utility>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
@@ -188,7 +189,7 @@ absl::Status VerifySides(Side& consul, Side& konsul) {
   KONSUL_ASSIGN_OR_RETURN(const json::value consul_servers, PeersOf(consul));
   KONSUL_ASSIGN_OR_RETURN(const json::value konsul_servers, PeersOf(konsul));
   for (const JsonView server : JsonView(consul_servers).List()) {
-    if (std::ranges::contains(JsonView(konsul_servers).Array(), server.Value())) {
+    if (absl::c_linear_search(JsonView(konsul_servers).Array(), server.Value())) {
       return absl::FailedPreconditionError(
           "-from and -http-addr are in the same cluster. Name a server of each one");
     }

@@ -1,5 +1,6 @@
 #include "core/mesh/config/exported_routing.h"
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
 #include "core/api/long_reads.h"
 #include "core/base/status.h"
@@ -44,7 +45,7 @@ class Recorder final : public Wrapper {
 
   absl::StatusOr<const object*> Find(absl::string_view kind, absl::string_view name) override {
     KONSUL_ASSIGN_OR_RETURN(const object* found, inner().Find(kind, name));
-    if (found != nullptr && std::ranges::contains(kRoutingKinds, kind))
+    if (found != nullptr && absl::c_linear_search(kRoutingKinds, kind))
       ServiceIn(used_, name).kinds.emplace(kind);
     return found;
   }
@@ -62,7 +63,7 @@ class WithPeers final : public Wrapper {
     const Name name = Name::FromKey(key);
     if (name.peer.empty()) return inner().Find(kind, key);
     const auto [found, is_new] = found_.try_emplace(EntryKey(kind, key));
-    if (is_new && std::ranges::contains(kRoutingKinds, kind)) {
+    if (is_new && absl::c_linear_search(kRoutingKinds, kind)) {
       KONSUL_ASSIGN_OR_RETURN(const auto entry, imports_.find(txn_, kind, name, index_));
       KONSUL_RETURN_IF_ERROR(Work(entry ? entry->body.size() : 0));
       if (entry) found->second = entry->Json();

@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/str_cat.h"
 #include "core/mesh/defaults/extension.h"
 #include "core/mesh/defaults/header_value.h"
@@ -145,7 +146,7 @@ void ExtendChain(Context& context, const central::Extension& extension, json::va
   if (extension.IsLua()) {
     if (http == nullptr) return;
     const Message identity = LuaFilter("envoy.filters.http.lua.identity", kIdentityScript);
-    if (extension.IsInbound() && !std::ranges::contains(*http, json::value(identity.json)))
+    if (extension.IsInbound() && !absl::c_linear_search(*http, json::value(identity.json)))
       Insert(identity, {}, *http);
     Insert(
         LuaFilter(extension.IsRequired() ? kRequiredLua : kOptionalLua, arguments["Script"].Text()),
@@ -160,7 +161,7 @@ void ExtendChain(Context& context, const central::Extension& extension, json::va
     filters->clear();  // closes each connection
     const std::string problem =
         "TCP connections are denied, because ext-authz needs a GrpcService for them";
-    if (!std::ranges::contains(context.out.problems, problem))
+    if (!absl::c_linear_search(context.out.problems, problem))
       context.out.problems.push_back(problem);
   }
 }
