@@ -92,6 +92,22 @@ class RealNode(node.Case):
                 self.shop.kubectl("wait", "--for=delete", "--timeout=1m", f"pod/{old}")
         self.assertEqual(set(seen), {"one", "two"}, seen)
 
+    def test_a_service_that_comes_after_its_pods(self):
+        self.deploy("late", "late", [server("late")], {})
+        self.addCleanup(self.shop.kubectl, "delete", "deployment/late")
+        self.servers.create(allow("late", "web"))
+        self.shop.reaches("web", "http://late", "late")
+        addresses = {self.shop.get("service/late")["spec"]["clusterIP"]}
+        with self.shop.load("web", "http://late.virtual.consul") as seen:
+            for _ in range(2):
+                self.shop.kubectl("delete", "service/late")
+                wait(lambda: '"virtual"' not in json.dumps(self.healthy("late")), "the address to go", 30)
+                self.shop.kubectl("expose", "deployment/late", "--port=80", "--target-port=8080")
+                addresses.add(address := self.shop.get("service/late")["spec"]["clusterIP"])
+                self.shop.reaches("web", f"http://{address}", "late")
+        self.assertGreater(len(addresses), 1)
+        self.assertEqual(set(seen), {"late"}, seen)  # The reloads disturbed no other call.
+
     def test_readiness_and_health_follow_each_other(self):
         self.shop.shell("api", "busybox rm /www/ready")
         wait(lambda: not self.healthy("api"), "an unready pod to leave the mesh", 30)

@@ -45,7 +45,7 @@ const (
 //
 // With AGENT_SERVICE_LOGIN, the default token comes from ServiceAuthMethod. With AGENT_RECURSES, the agent
 // forwards other DNS names to the pod's name servers. With AGENT_READINESS, it runs that script whenever the
-// pod's readiness key changes.
+// pod's readiness key changes, with the agent's process ID as the argument.
 //
 // The agent gets an empty environment, because Kubernetes' variables for a Service named konsul-* look
 // like settings. Kubernetes would turn $$ into $, hence ${$}.
@@ -77,8 +77,8 @@ done
   for kind in $AGENT_TOKENS; do printf 'acl { tokens { %s = "%s" } }\n' "$kind" "$(cat token)"; done
   [ ! -s service-token ] || printf 'acl { tokens { default = "%s" } }\n' "$(cat service-token)"
   [ -z "$AGENT_RECURSES" ] || printf 'recursors = [%s]\n' "$(sed -n 's/^nameserver  *\([^ ]*\).*/"\1",/p' /etc/resolv.conf)"
-  [ -z "$AGENT_READINESS" ] || printf 'watches = [{ type = "key", namespace = "%s", key = "%s", token = "%s", args = ["bash", "%s"] }]\n' \
-    ` + KeyNamespace + ` "` + ReadinessPrefix + `$POD_UID" "$(cat token)" "$PWD/readiness"
+  [ -z "$AGENT_READINESS" ] || printf 'watches = [{ type = "key", namespace = "%s", key = "%s", token = "%s", args = ["bash", "%s", "%s"] }]\n' \
+    ` + KeyNamespace + ` "` + ReadinessPrefix + `$POD_UID" "$(cat token)" "$PWD/readiness" ${$}
 } >config/secrets.hcl
 while sleep 10 && kill -0 ${$} 2>/dev/null; do
   if revoked -http-addr=127.0.0.1:8500 && revoked $servers; then

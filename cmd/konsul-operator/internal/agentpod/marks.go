@@ -23,6 +23,7 @@ const (
 var Marks = []string{JoinedMark, ServicesMark, WarningsMark}
 
 // ReadinessPrefix and a pod's UID form the key in KeyNamespace whose value is Ready or Unready.
+// For a transparent proxy, a space and the sidecar's tagged addresses follow.
 const (
 	ReadinessPrefix = "ready/"
 	Ready, Unready  = "ready", "unready"

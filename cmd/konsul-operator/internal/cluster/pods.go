@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -41,7 +42,7 @@ func (r *Reconciler) setupPods(mgr ctrl.Manager) error {
 		},
 		UpdateFunc: func(e event.UpdateEvent) bool {
 			before, after := e.ObjectOld.(*corev1.Pod), e.ObjectNew.(*corev1.Pod)
-			return readiness(before) != readiness(after) || len(awaitedIdentities(after)) > 0
+			return readiness(before) != readiness(after) || !maps.Equal(before.Labels, after.Labels) || len(awaitedIdentities(after)) > 0
 		},
 	}
 	clusterOf := func(_ context.Context, pod client.Object) []ctrl.Request {
@@ -51,7 +52,20 @@ func (r *Reconciler) setupPods(mgr ctrl.Manager) error {
 		}
 		return []ctrl.Request{{NamespacedName: types.NamespacedName{Namespace: namespace, Name: name}}}
 	}
+	admitting := func(ctx context.Context, service client.Object) (requests []ctrl.Request) {
+		var clusters v1alpha1.KonsulClusterList
+		if err := mgr.GetClient().List(ctx, &clusters, client.UnsafeDisableDeepCopy); err != nil {
+			ctrl.LoggerFrom(ctx).Error(err, "Cannot list the clusters")
+		}
+		for _, c := range clusters.Items {
+			if c.Admits(service.GetNamespace()) {
+				requests = append(requests, ctrl.Request{NamespacedName: client.ObjectKeyFromObject(&c)})
+			}
+		}
+		return requests
+	}
 	return ctrl.NewControllerManagedBy(mgr).Named("pods").
+		Watches(&corev1.Service{}, handler.EnqueueRequestsFromMapFunc(admitting)).
 		For(&v1alpha1.KonsulCluster{}, builder.WithPredicates(owned.ClusterChanged)).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(clusterOf), builder.WithPredicates(relevant)).
 		WithOptions(owned.Options[ctrl.Request]()).
@@ -77,9 +91,13 @@ func (r *Reconciler) reconcilePods(ctx context.Context, cached client.Reader, re
 	pods := slices.DeleteFunc(list.Items, func(pod corev1.Pod) bool {
 		return pod.Annotations[agentpod.JoinedMark] != request.String() || !p.cluster.Admits(pod.Namespace)
 	})
+	keys := readinessKeys(p.cluster, pods)
+	if err := addAddresses(ctx, cached, pods, keys); err != nil {
+		return ctrl.Result{}, err
+	}
 	var err error
 	if p.konsul, err = r.clients.For(ctx, p.cluster); err == nil {
-		err = p.publishReadiness(ctx, pods)
+		err = p.publishReadiness(ctx, keys)
 	}
 	pods = slices.DeleteFunc(pods, func(pod corev1.Pod) bool { return len(awaitedIdentities(&pod)) == 0 })
 	if err == nil && len(pods) > 0 {
@@ -133,7 +151,24 @@ func readinessKeys(c *v1alpha1.KonsulCluster, pods []corev1.Pod) map[string]stri
 	return keys
 }
 
-func (p *pass) publishReadiness(ctx context.Context, pods []corev1.Pod) error {
+// addAddresses lets transparent proxies follow Services that are created, changed or deleted after their pods.
+func addAddresses(ctx context.Context, cached client.Reader, pods []corev1.Pod, keys map[string]string) error {
+	services := map[string]*corev1.ServiceList{}
+	for _, pod := range pods {
+		if services[pod.Namespace] == nil {
+			services[pod.Namespace] = &corev1.ServiceList{}
+			if err := cached.List(ctx, services[pod.Namespace], client.InNamespace(pod.Namespace), client.UnsafeDisableDeepCopy); err != nil {
+				return err
+			}
+		}
+		if addresses := inject.TaggedAddresses(&pod, services[pod.Namespace].Items); addresses != "" {
+			keys[agentpod.ReadinessPrefix+string(pod.UID)] += " " + addresses
+		}
+	}
+	return nil
+}
+
+func (p *pass) publishReadiness(ctx context.Context, keys map[string]string) error {
 	kv := p.konsul.WithNamespace(agentpod.KeyNamespace).KV
 	entries, err := kv.List(ctx, agentpod.ReadinessPrefix)
 	if err != nil {
@@ -144,7 +179,7 @@ func (p *pass) publishReadiness(ctx context.Context, pods []corev1.Pod) error {
 		stored[entry.Key] = string(entry.Value)
 	}
 	var ops []konsul.KVOp
-	for key, want := range readinessKeys(p.cluster, pods) {
+	for key, want := range keys {
 		if stored[key] != want {
 			ops = append(ops, konsul.KVOp{Verb: "set", Key: key, Value: []byte(want)})
 		}

@@ -1,7 +1,6 @@
 package inject
 
 import (
-	"encoding/base64"
 	"fmt"
 	"strings"
 
@@ -13,7 +12,7 @@ import (
 // The ID of a service's check that follows the readiness of the pod's own containers, before its name.
 const readinessCheck = "kubernetes:"
 
-// The scripts use only bash, so that they also work with the images of earlier releases.
+// The scripts use only bash and basic tools, so that they also work with the images of earlier releases.
 const (
 	// The status 429 of a service's health means "warning".
 	callAgent = `call() {
@@ -21,6 +20,9 @@ const (
   printf '%s %s HTTP/1.0\r\nContent-Length: 0\r\n\r\n' "$1" "$2" >&3
   read -r _ status _ <&3 && [[ $status = 200 || $status = 429 ]]
 }
+`
+	readKey = `read -r state addresses < <(sed -n 's/.*"Value": *"\([^"]*\)".*/\1/p' | base64 -d)
+case $state in ` + agentpod.Ready + `) verb=pass;; ` + agentpod.Unready + `) verb=fail;; *) exit;; esac
 `
 	// The kernel accepts connections for a hung proxy too. A running one also reacts to this TLS alert. The
 	// script starts no other process, because a probe whose child survives the timeout does not count as failed.
@@ -47,9 +49,10 @@ func (r *request) followReadiness(agent *corev1.Container, namespace string) {
 	if len(r.services) == 0 {
 		return
 	}
-	encode := func(value string) string { return base64.StdEncoding.EncodeToString([]byte(value)) }
-	handler := callAgent + fmt.Sprintf("case `cat` in *'%q'*) verb=pass;; *'%q'*) verb=fail;; *) exit;; esac\n",
-		encode(agentpod.Ready), encode(agentpod.Unready))
+	handler := callAgent + readKey
+	if r.redirect != nil {
+		handler += followAddress
+	}
 	var healthy []string
 	for _, service := range r.services {
 		handler += fmt.Sprintf(`until call PUT "/v1/agent/check/$verb/%s%s?ns=%s"; do sleep 1; done`+"\n", readinessCheck, service.Name, namespace)

@@ -9,11 +9,9 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
-	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"gomodules.xyz/jsonpatch/v2"
 	corev1 "k8s.io/api/core/v1"
@@ -98,29 +96,12 @@ func (h Handler) read(ctx context.Context, c *v1alpha1.KonsulCluster, r *request
 	if r.redirect == nil {
 		return nil
 	}
-	services, err := h.servicesOf(ctx, r)
-	if err != nil {
+	var services corev1.ServiceList
+	if err := h.Cached.List(ctx, &services, client.InNamespace(r.pod.Namespace), client.UnsafeDisableDeepCopy); err != nil {
 		return err
 	}
-	r.completeRedirection(services)
+	r.completeRedirection(services.Items)
 	return r.err
-}
-
-// servicesOf returns the Services with a cluster IP that select the pod. It waits briefly for the first one,
-// because a manifest often lists the Deployment before its Service.
-func (h Handler) servicesOf(ctx context.Context, r *request) ([]corev1.Service, error) {
-	const patience, interval = 2 * time.Second, 100 * time.Millisecond
-	for deadline := time.Now().Add(patience); ; time.Sleep(interval) {
-		var list corev1.ServiceList
-		err := h.Cached.List(ctx, &list, client.InNamespace(r.pod.Namespace))
-		services := slices.DeleteFunc(list.Items, func(s corev1.Service) bool {
-			_, err := netip.ParseAddr(s.Spec.ClusterIP)
-			return err != nil || len(s.Spec.Selector) == 0 || !labels.SelectorFromSet(s.Spec.Selector).Matches(labels.Set(r.pod.Labels))
-		})
-		if err != nil || len(services) > 0 || !r.servesTraffic() || time.Now().After(deadline) {
-			return services, err
-		}
-	}
 }
 
 func (r *request) patch(c *v1alpha1.KonsulCluster) (patch []jsonpatch.Operation) {

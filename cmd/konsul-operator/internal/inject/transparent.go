@@ -30,13 +30,14 @@ const (
 	proxyUser      = 5995
 	outboundPort   = 15001
 	firstProbePort = 20300
+	redirectName   = "konsul-redirect"
 )
 
 // redirection is what a transparent proxy adds to a pod.
 type redirection struct {
 	flags            []string // of redirect-traffic
 	dns              bool
-	virtual          object   // the tagged address, if any
+	addresses        object   // the sidecar's tagged ones; nil if the pod has no port
 	paths            []object // that the proxy exposes to the kubelet
 	patch            []jsonpatch.Operation
 	overwritesProbes bool
@@ -71,7 +72,7 @@ func (h Handler) readRedirection(ctx context.Context, r *request) error {
 	return r.err
 }
 
-// completeRedirection must run after readServices. The services are those that select the pod.
+// completeRedirection must run after readServices. The services are those of the pod's namespace.
 func (r *request) completeRedirection(services []corev1.Service) {
 	r.findClusterIP(services)
 	r.exclude()
@@ -126,26 +127,6 @@ func (r *request) exclude() {
 	}
 }
 
-// findClusterIP lets callers reach the pod's service by its Kubernetes DNS name.
-func (r *request) findClusterIP(services []corev1.Service) {
-	if !r.servesTraffic() {
-		return
-	}
-	pod, own := r.pod, r.services[0]
-	name := cmp.Or(r.get(consulPrefix+"kubernetes-service"), own.Name)
-	i := slices.IndexFunc(services, func(s corev1.Service) bool { return s.Name == name || len(services) == 1 })
-	if i < 0 {
-		r.warnings = append(r.warnings, fmt.Sprintf("the mesh cannot route a cluster IP to this pod; "+
-			"create a Service %q that selects it, then recreate the pod", name))
-		return
-	}
-	spec := services[i].Spec
-	port := slices.IndexFunc(spec.Ports, func(p corev1.ServicePort) bool {
-		return cmp.Or(agentpod.NamedPort(pod, p.TargetPort.StrVal), p.TargetPort.IntValue()) == own.Port
-	})
-	r.redirect.virtual = object{"address": spec.ClusterIP, "port": spec.Ports[max(port, 0)].Port}
-}
-
 // exposeProbe moves a probe to a port on which the proxy forwards only that path, without mutual TLS.
 func (r *request) exposeProbe(c corev1.Container, pointer, field string, probe *corev1.Probe) error {
 	var target intstr.IntOrString
@@ -190,8 +171,8 @@ func (r *request) exposeProbe(c corev1.Container, pointer, field string, probe *
 // configure completes a sidecar's definition.
 func (r *redirection) configure(sidecar, proxy object) {
 	proxy["mode"], proxy["transparent_proxy"] = "transparent", object{"outbound_listener_port": outboundPort}
-	if r.virtual != nil {
-		sidecar["tagged_addresses"] = object{"virtual": r.virtual}
+	if r.addresses != nil {
+		sidecar["tagged_addresses"] = r.addresses
 	}
 	if r.paths != nil {
 		proxy["expose"] = object{"paths": r.paths}
@@ -208,6 +189,6 @@ func (r *redirection) container(image string) corev1.Container {
 	security := agentpod.Restricted()
 	security.RunAsNonRoot, security.RunAsUser = new(false), new(int64(0)) // Only root keeps added capabilities.
 	security.Capabilities.Add = []corev1.Capability{"NET_ADMIN"}
-	return corev1.Container{Name: "konsul-redirect", Image: image, Command: append(strings.Fields(command), r.flags...),
+	return corev1.Container{Name: redirectName, Image: image, Command: append(strings.Fields(command), r.flags...),
 		SecurityContext: security, TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError}
 }
