@@ -275,7 +275,7 @@ class Commands(CommandTest):
         self.assertEqual(self.ctl("template -once -template=t.tpl:t.out"), "")
         self.assertIn("changed an agent in dc1", self.ctl("services register -datacenter=dc2 -name=db"))
         self.assertNotIn("Warning", self.ctl("services register -datacenter=dc1 -name=db"))
-        self.assertRegex(self.ctl("services export -name=wbe -consumer-peers=x"), '(?s)"wbe".*peering "x"')
+        self.assertRegex(self.ctl("services export -name=wbe -consumer-peers=x"), '(?s)"wbe".*Peer "x"')
         self.ctl("kv import -", 1, stdin='[{"key": "a", "vaule": "YQ=="}]')
         self.assertIn("No alert rule", self.ctl("wait alert -timeout=200ms servce-down", 1))
         self.assertIn("n1", self.ctl("members -status=^a"))
