@@ -66,7 +66,7 @@ test('the server accepts every starter', async ({ page }) => {
     await button(page, 'Create entry').click();
   }
   await button(page, 'Cancel').click();
-  await expect(table(page, 'Config entries').getByRole('link')).toHaveCount(16);
+  await expect(table(page, 'Config entries').getByRole('link')).toHaveCount(17);
   await audit(page);
 });
 

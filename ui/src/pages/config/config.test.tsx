@@ -61,6 +61,15 @@ it('shows the warnings about an entry', async () => {
   screen.getByText('C is too.');
 });
 
+it('creates a certificate with the path of its key', async () => {
+  mockApi({ '/v1/config/file-system-certificate/site': reply(404, 'not found') });
+  const { user } = open('/file-system-certificate/site');
+  expect((await findEditor('Config entry')).text()).toContain('/etc/tls/site.key');
+  await user.click(await button('Save'));
+  await screen.findByText(/^Saved/);
+  expect(writes()[0]?.[1]).toMatchObject({ PrivateKey: '/etc/tls/site.key' });
+});
+
 it('reveals the key in a draft', async () => {
   const { user } = open();
   const editor = await findEditor('Config entry');

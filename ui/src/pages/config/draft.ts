@@ -14,7 +14,7 @@ export function useEntryDraft(kind: string, name: string, ns: string) {
   const [draft, setDraft] = useState<{ text: string; base: Entry | null; problems?: Problem[] }>();
   const [conflict, setConflict] = useState<{ mine: Entry; theirs: Entry | null }>();
   const base = draft ? draft.base : (stored ?? null);
-  const original = toText(base ?? KINDS.get(kind)?.[1] ?? {}, revealed);
+  const original = toText(base ?? { Kind: kind, ...KINDS.get(kind)?.[1] }, revealed);
   const text = draft?.text ?? original;
   useLeaveGuard(!!draft);
 

@@ -124,9 +124,10 @@ const COMPUTED = ['createindex', 'modifyindex', 'status'];
 
 /** The members that a user edits. The page's URL has the kind, name and namespace. */
 export function toText(entry: Partial<Entry>, revealed: boolean): string {
+  const hidesKey = !revealed && entry.Kind !== 'file-system-certificate'; // Its key is only a path.
   const members = Object.entries(entry)
     .filter(([key]) => ![...FIXED, ...COMPUTED].includes(key.toLowerCase()))
-    .map(([key, value]) => [key, key === 'PrivateKey' && value && !revealed ? HIDDEN : value]);
+    .map(([key, value]) => [key, key === 'PrivateKey' && value && hidesKey ? HIDDEN : value]);
   return JSON.stringify(Object.fromEntries(members), null, 2);
 }
 
