@@ -49,17 +49,24 @@ for top in etc opt var/lib; do
   mount -t overlay -o lowerdir=/$top,upperdir=$PWD/$top/upper,workdir=$PWD/$top/work none /$top || exit 1
 done
 """
+# A server of each cluster, and one machine whose agent is Consul's.
 CONSUL = """
 mkdir -p /etc/consul.d
-echo '{"data_dir": "/opt/consul", "bind_addr": "10.0.0.1", "client_addr": "10.0.0.1", "server": true,
-       "bootstrap_expect": 1, "node_name": "old", "disable_update_check": true}' >/etc/consul.d/agent.json
+echo '{"data_dir": "/opt/consul", "bind_addr": "10.0.0.4", "client_addr": "10.0.0.4", "node_name": "machine",
+       "disable_update_check": true}' >/etc/consul.d/agent.json
 echo '{"service": {"name": "web", "port": 80}}' >/etc/consul.d/web.json
-consul agent -config-dir=/etc/consul.d >consul.log &
+consul agent -server -bootstrap-expect=1 -node=old -bind=10.0.0.1 -client=10.0.0.1 -data-dir=old \\
+  -hcl='disable_update_check = true' >consul.log &
 konsul agent -server -bootstrap-expect=1 -node=new -bind=10.0.1.1 -data-dir=new 2>agent.log &
+on_machine() { CONSUL_HTTP_ADDR=10.0.0.4:8500 try 0 "$1"; }
+start() { $1 agent -config-dir=/etc/consul.d -retry-join=$2 &>>machine.log & machine=$!; }
+stop() { kill -INT $machine; wait $machine; }
+start consul 10.0.0.1
 for words in 'kv put a 1' 'services register -name=api' 'snapshot save consul.snap'; do
-  CONSUL_HTTP_ADDR=10.0.0.1:8500 try 0 "consul $words"
+  on_machine "consul $words"
 done
 """
+BACK_TO_CONSUL = "stop; try 0 'konsulctl migrate machine -to=consul /opt/consul'; start consul 10.0.0.1"
 
 
 def script_of(command):
@@ -129,7 +136,15 @@ PAGES = {
     "guides/agents": Page(MACHINES + """
         konsul agent -server -bootstrap-expect=1 -node=s1 -bind=10.0.0.1 -client=10.0.0.1 -data-dir=s1 &""",
                           steps={"konsul agent": "start"}),
-    "guides/from-consul": Page(MACHINES + CONSUL, steps={"konsul agent": "start", "-follow": "start"}),
+    "guides/from-consul": Page(MACHINES + CONSUL, between=BACK_TO_CONSUL, steps={
+        "migrate bridge": "konsulctl migrate bridge -from=10.0.0.1 & bridge=$!",
+        "migrate status": "try 0 'konsulctl catalog services | grep api'; @; grep 'Bridge.*active' last",
+        "migrate machine": "stop; @; start konsul 10.0.1.1; on_machine 'consul kv get a'; "
+                           "on_machine 'curl 10.0.0.4:8500/v1/agent/service/api'",
+        "migrate finish": "kill $bridge; wait $bridge; @; on_machine 'consul kv get a'",
+        # The restored node gets an ID when its agent takes it over.
+        "snapshot restore": "@; try 0 'konsulctl catalog nodes | grep -E \"machine +[0-9a-f]{8} \"'",
+        "migrate copy": "try 0 'konsulctl migrate copy -delete -from=127.0.0.1 -http-addr=10.0.0.1:8500'"}),
     "guides/segments": Page(DEV + "; konsulctl catalog nodes", omitted=r"\.\.\.|sudo", steps={
         "segment check": "try 1 'konsulctl segment check db web'"}),
     "guides/leader-election": Page(DEV, omitted="index=42", steps={
