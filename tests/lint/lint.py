@@ -125,7 +125,7 @@ def go_vet(files):
     modules = [os.path.dirname(name) for name in source_files(ROOT, "go.mod")]
     for module in modules:
         # These have third-party clients to download; the test that builds one vets it.
-        if not re.match("tests/(clients/|holders/|operator/(adapter|conformance))", module):
+        if not re.match("tests/(clients/|holders/|operator/(adapter|conformance|flux))", module):
             yield passes, "env", f"--chdir={module}", "govet", "./..."
     for name in files:
         if not any(name.startswith(f"{module}/") for module in modules):
