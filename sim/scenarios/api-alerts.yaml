@@ -222,7 +222,8 @@ spec:
     PUT $(a)/retire/gone
       < 409 rule gone requires
     firing "At least 90% of the quota of 1 keys is used" | ns=team
-    GET /v1/alerts?ns=*
+    # The alert of gone resolves for a moment if an evaluation sees its healthy instance.
+    within 3s GET /v1/alerts?ns=*
       len . 5
 
     # A new destination gets what is firing, and deleting a namespace resolves its alerts.
