@@ -116,6 +116,21 @@ class Peering(SecuredTest):
         wait_until(text, lambda: text in self.ctl(node, "peering read -name=other"))
 
 
+class Misspelt(FederationTest):
+    def test_only_a_token_that_reads_peerings_learns_that_one_is_missing(self) -> None:
+        admin = self.datacenter("dc1", **acls())
+        admin.call("POST", "/v1/peering/token", {"PeerName": "east"})
+        reader = admin.via(secret=admin.token('service "web" { policy = "read" }')["SecretID"])
+        for client, peer, warns in (admin, "eats", True), (admin, "east", False), (reader, "eats", False):
+            for fields in ({"Kind": "service-resolver", "Failover": {"*": {"Targets": [{"Peer": peer}]}}},
+                           {"Kind": "service-intentions",
+                            "Sources": [{"Name": "api", "Peer": peer, "Action": "deny"}]}):
+                admin.put("/v1/config", {"Name": "web", **fields})
+                reply = client.request("GET", f"/v1/config/{fields['Kind']}/web")
+                self.assertEqual(reply.status, 200, reply.body)
+                self.assertEqual(f'Peer "{peer}"' in reply.headers.get("Konsul-Warning", ""), warns, fields)
+
+
 class Standby(FederationTest):
     def test_its_peering_outlasts_the_promotion(self) -> None:
         primary, standby = self.federation(**acls())

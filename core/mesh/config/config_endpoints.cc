@@ -135,10 +135,10 @@ absl::Status CheckCertificate(const Call& call, const Entry& entry) {
 
 // Adds a warning for each peer of the entry that may be misspelt.
 void WarnOfUnknownPeers(Call& call, const state::ReadTxn& tables, const Entry& entry,
-                        std::vector<std::string>& warnings) {
+                        boost::json::object json, std::vector<std::string>& warnings) {
   const auto* const imports = call.node.root.Find<ImportedRouting>();
   if (imports == nullptr || (entry.kind != kExportedServices && !HasQualifiedNames(entry))) return;
-  for (const std::string& peer : PeersIn(entry.Json())) {
+  for (const std::string& peer : PeersIn(std::move(json))) {
     if (warnings.size() >= kWarningsMax) return;
     if (!imports->lacks_peering(call, tables, peer)) continue;
     warnings.push_back(absl::StrCat("Peer ", InQuotes(peer), " has no effect in ",
@@ -151,10 +151,12 @@ void WarnOfUnknownPeers(Call& call, const state::ReadTxn& tables, const Entry& e
 Answer WithWarnings(Call& call, const std::string& key, http::Response response) {
   const api::FrozenTables tables(call.node.long_reads, call.node.store);
   KONSUL_ASSIGN_OR_RETURN(const auto entry, state::FindRow<Entry>(tables, key));
-  if (!entry || entry->kind == kServiceIntentions) return response;
+  if (!entry || (entry->kind == kServiceIntentions && !HasQualifiedNames(*entry))) return response;
   StoredEntries entries(tables);
-  KONSUL_ASSIGN_OR_RETURN(auto warnings, WarningsOf(entries, entry->Json()));
-  WarnOfUnknownPeers(call, tables, *entry, warnings);
+  boost::json::object json = entry->Json();
+  KONSUL_RETURN_IF_ERROR(tables.Work(entry->body.size()));
+  KONSUL_ASSIGN_OR_RETURN(auto warnings, WarningsOf(entries, json));
+  WarnOfUnknownPeers(call, tables, *entry, std::move(json), warnings);
   for (const std::string& each : warnings) {
     response.headers.Add(api::kWarningHeader,
                          absl::StrCat(NameOf(entry->kind, entry->name), ": ", each));
