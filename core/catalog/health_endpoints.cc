@@ -53,7 +53,9 @@ Answer ChecksOfService(Call& call) {
     KONSUL_ASSIGN_OR_RETURN(const auto checks, ListChecks(tables, node.name, service.id));
     for (const Check& check : checks) {
       KONSUL_ASSIGN_OR_RETURN(const bool kept, filter.Keeps(tables, check));
+      const size_t before = json.size();
       if (kept) record::WriteJson(check, json);
+      KONSUL_RETURN_IF_ERROR(tables.Work(json.size() - before));
     }
     return absl::OkStatus();
   };
