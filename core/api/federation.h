@@ -68,6 +68,7 @@ class Replication {
 
   // Whether the datacenter replicates anything.
   virtual bool IsConfigured() const = 0;
+  virtual bool IsDrPrimary() const = 0;
   // An upper bound on the staleness of the replicated keys at or below `key`, in milliseconds; -1
   // when it is unknown. Nothing when they are not replicated to here.
   virtual std::optional<int64_t> LagOf(absl::string_view key, bool prefix) = 0;

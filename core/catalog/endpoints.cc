@@ -14,6 +14,7 @@
 #include "core/base/uuid.h"
 #include "core/catalog/access.h"
 #include "core/catalog/instances.h"
+#include "core/catalog/large_node.h"
 #include "core/catalog/near.h"
 #include "core/catalog/node.h"
 #include "core/catalog/scans.h"
@@ -119,8 +120,9 @@ Answer DeregisterNode(Call& call) {
   reader.Read("Datacenter", datacenter);
   reader.Read("ServiceID", dereg.service);
   reader.Read("CheckID", dereg.check);
+  const bool is_of_node = dereg.service.empty() && dereg.check.empty();
   // A misspelt ServiceID or CheckID must not remove the whole node. Its own fields are harmless.
-  if (dereg.service.empty() && dereg.check.empty()) {
+  if (is_of_node) {
     reader.Known({"Node", "Address", "Datacenter", "ServiceID", "CheckID", "PeerName", "Namespace",
                   "Partition", "WriteRequest", "Token", "ID", "TaggedAddresses", "NodeMeta", "Meta",
                   "Locality", "SkipNodeUpdate", "CreateIndex", "ModifyIndex"});
@@ -132,8 +134,10 @@ Answer DeregisterNode(Call& call) {
   KONSUL_RETURN_IF_ERROR(reader.status());
   KONSUL_RETURN_IF_ERROR(CheckDatacenter(call.node, datacenter));
   if (dereg.node.empty()) return absl::FailedPreconditionError("Must provide node");
+  if (call.caller.is_checked()) KONSUL_RETURN_IF_ERROR(Authorize(call.caller, call.node, dereg));
+  if (is_of_node) KONSUL_RETURN_IF_ERROR(ShrinkNode(call.node.root, dereg.node));
   dereg.asked = Duration(call.node.env.clock.WallNow().ns);
-  KONSUL_RETURN_IF_ERROR(api::Execute(call, dereg).status());
+  KONSUL_RETURN_IF_ERROR(api::ExecuteAsServer(call.node, dereg).status());
   return api::BoolReply(call.request, true);
 }
 

@@ -4,6 +4,7 @@
 
 #include "core/api/feature.h"
 #include "core/catalog/coordinates.h"
+#include "core/catalog/large_node.h"
 #include "core/catalog/node.h"
 #include "core/catalog/node_ids.h"
 #include "core/catalog/rules.h"
@@ -24,7 +25,7 @@ void RunRegistrar(const api::TaskContext& context);
 void AddRuntimes(api::Runtimes& runtimes);
 
 struct Feature : api::Feature {
-  using Commands = std::tuple<Register, Deregister, StoredCoordinate>;
+  using Commands = std::tuple<Register, Deregister, StoredCoordinate, RemoveServices>;
   using Records = std::tuple<Node, Check, Service>;
   static constexpr std::array kEndpoints = {
       &MakeEndpoints,      &ServiceEndpoints,    &HealthEndpoints,

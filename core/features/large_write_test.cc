@@ -3,10 +3,13 @@
 #include <string>
 
 #include "absl/strings/str_format.h"
+#include "core/catalog/large_node.h"
 #include "core/catalog/node.h"
 #include "core/kv/history/commands.h"
 #include "core/kv/rules.h"
 #include "core/session/remainder.h"
+#include "core/tenancy/namespaces/removal.h"
+#include "core/tenancy/namespaces/scoped.h"
 #include "core/txn/txn.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
@@ -131,6 +134,47 @@ TEST(LargeWrite, ARecordedOrLockedTreeIsRefusedUntilPartsOfItAreDeleted) {
     EXPECT_EQ(world.Say(whole), "ok");
     EXPECT_EQ(world.Rows(Table::kKv), 0U);
   }
+}
+
+TEST(LargeWrite, AStepRemovesABoundedNumberOfANodesServicesAndChecks) {
+  World world;
+  catalog::Register reg = {.node = {.name = "n"}};
+  for (size_t i = 0; i < catalog::kNodeStepRows; ++i) {
+    const std::string id = World::Id(i);
+    reg.services.push_back({.node = "n", .id = id, .name = "web"});
+    reg.checks.push_back({.node = "n", .id = id, .status = "passing", .service_id = id});
+  }
+  EXPECT_EQ(world.Say(reg), "ok");
+  EXPECT_EQ(world.Say(catalog::Register{.node = {.name = "n2"},
+                                        .services = {{.node = "n2", .id = "a", .name = "web"}}}),
+            "ok");
+  EXPECT_EQ(world.Say(session::Create{{.id = World::Id(1), .node = "n", .checks = {World::Id(0)}}}),
+            "ok");
+  EXPECT_EQ(world.Say(catalog::RemoveServices{"N"}), "ok");
+  EXPECT_EQ(world.Rows(Table::kServices), catalog::kNodeStepRows / 2 + 1);
+  EXPECT_EQ(world.Rows(Table::kSessions), 0U);
+  EXPECT_EQ(world.Say(catalog::RemoveServices{"n"}), "ok");
+  for (const std::string& node : {std::string("n"), std::string(), std::string(600, 'x')})
+    EXPECT_EQ(world.Say(catalog::RemoveServices{node}), "no");
+  EXPECT_EQ(world.Rows(Table::kServices), 1U);
+  EXPECT_EQ(world.Rows(Table::kChecks), 1U);
+}
+
+TEST(LargeWrite, AStepDeletesABoundedNumberOfKeysInASuspendedNamespace) {
+  World world;
+  const auto say_in_team = [&](const auto& command) {
+    return world.Say(namespaces::Scoped{"team", 7, state::EncodeCommand(command)});
+  };
+  world.Fill("k", 1, Verb::kSet);
+  const Index created = world.Apply(namespaces::Store{{.name = "team", .id = 7}}).index;
+  for (size_t i = 0; i <= kv::kTreePartKeys; ++i)
+    EXPECT_EQ(say_in_team(kv::Put{World::Id(i), "v"}), "ok");
+  EXPECT_EQ(
+      world.Say(namespaces::Store{{.name = "team", .id = 7, .suspended = true}, created.value}),
+      "ok");
+  for (const char* expected : {"ok", "ok", "no"})
+    EXPECT_EQ(say_in_team(namespaces::DeleteKeys()), expected);
+  EXPECT_EQ(world.Rows(Table::kKv), 1U);
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 #include <map>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
 #include "core/acl/records.h"
 #include "core/api/execute.h"
 #include "core/api/federation.h"
@@ -12,6 +13,7 @@
 #include "core/federation/journal.h"
 #include "core/federation/transfer.h"
 #include "core/record/text.h"
+#include "core/tenancy/namespaces/removal.h"
 
 namespace konsul::federation {
 namespace {
@@ -173,6 +175,12 @@ class Puller {
   }
 
   absl::Status Commit(std::vector<Change> changes, bool repairs = false) {
+    for (const Change& change : changes) {
+      absl::string_view name = change.row;
+      if (!absl::ConsumePrefix(&name, RowId(state::Table::kNamespaces, ""))) continue;
+      // ACL changes must arrive even without the DR lease. The command then deletes the rest.
+      namespaces::ShrinkNamespace(node_, name, change.value).IgnoreError();
+    }
     Replicate command{cursor_, std::move(changes), repairs};
     if (state::LevelOf(*node_.store.Read()) >= state::kLevelZones)
       command.received = Duration(node_.env.clock.WallNow().ns);

@@ -43,6 +43,11 @@ Settings Runtime::settings() const { return SettingsOf(*node_.store.Read()).valu
 
 bool Runtime::IsConfigured() const { return node_.store.CountRows(Settings::kTable) > 0; }
 
+bool Runtime::IsDrPrimary() const {
+  const Settings now = settings();
+  return now.dr.IsLedBy(now.self);
+}
+
 void Runtime::Start(fiber::Group& fibers) {
   if (node_.datacenters != nullptr) fibers.Spawn("replication", [this] { Run(); });
 }

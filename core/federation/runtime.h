@@ -78,6 +78,7 @@ class Runtime final : public api::Replication, public api::Runtime {
   absl::StatusOr<std::string> UnderLease(std::string command, Execute execute) override;
   absl::Status CheckRestore() const override;
   bool IsConfigured() const override;
+  bool IsDrPrimary() const override;
   std::optional<int64_t> LagOf(absl::string_view key, bool prefix) override;
 
  private:

@@ -11,6 +11,7 @@
 #include "core/api/list.h"
 #include "core/api/parameters.h"
 #include "core/api/reply.h"
+#include "core/api/steps.h"
 #include "core/base/status.h"
 #include "core/idempotency/execute.h"
 #include "core/kv/access.h"
@@ -209,15 +210,11 @@ Answer PutOne(Call& call) {
 
 // Deletes parts of a tree until one command can delete the rest. Returns whether any was deleted.
 absl::StatusOr<bool> ShrinkTree(const Call& call, Delete command) {
-  constexpr Duration kPauseForOthers = 5ms;
   if (state::LevelOf(*call.node.store.Read()) < state::kLevelShares) return false;
+  if (call.caller.is_checked()) KONSUL_RETURN_IF_ERROR(Authorize(call.caller, call.node, command));
   command.part = true;
-  for (bool has_shrunk = false;; has_shrunk = true) {
-    command.asked = OriginOfWrite(call).time;
-    KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, api::Execute(call, command));
-    if (!outcome.success) return has_shrunk;
-    KONSUL_RETURN_IF_ERROR(call.node.env.Sleep(kPauseForOthers));
-  }
+  KONSUL_ASSIGN_OR_RETURN(const size_t steps, api::ExecuteInSteps(call.node, command, SIZE_MAX));
+  return steps > 0;
 }
 
 Answer DeleteSome(Call& call) {

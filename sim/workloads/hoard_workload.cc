@@ -1,10 +1,11 @@
 // A model client (episode.h) whose sessions hold more locks than one command releases. However they
 // end, all their locks must be released, and a session that was created after the failure must
-// stay.
+// stay. Sometimes their node is too large for one command, and none of its services may remain.
 #include <set>
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "core/catalog/large_node.h"
 #include "core/kv/rules.h"
 #include "core/session/remainder.h"
 #include "sim/workloads/episode.h"
@@ -34,6 +35,21 @@ std::string Hoard(Episode& episode, const std::string& node, size_t locks) {
     episode.Put("/v1/txn", ops);
   }
   return id;
+}
+
+void Crowd(Episode& episode, const std::string& node) {
+  constexpr size_t kChecksEach = 63;
+  for (size_t rows = 0; rows <= catalog::kNodeRowsMax; rows += 1 + kChecksEach) {
+    Json body =
+        Make(R"({"Node":"$0","SkipNodeUpdate":true,"Service":{"Service":"$0-$1"}})", node, rows);
+    JsonList checks;
+    while (checks.size() < kChecksEach) {
+      checks.push_back(Make(R"({"Name":"$1-$2","ServiceID":"$0-$1","Status":"passing"})", node,
+                            rows, checks.size()));
+    }
+    body.as_object()["Checks"] = checks;
+    episode.Put("/v1/catalog/register", body);
+  }
 }
 
 // The sessions that hold keys with this prefix.
@@ -81,7 +97,10 @@ void HoardAndEnd(Episode& episode, const std::string&) {
   episode.Await(kSweepTime, surviving, JsonList());
   episode.Await(kSweepTime, [&] { return EndedHolders(episode); }, JsonList());
   episode.Require(Exists(episode, later), "a session has ended for a failure before it began");
+  if (episode.OneIn(4)) Crowd(episode, node);
   episode.Put("/v1/catalog/deregister", Make(R"({"Node":"$0"})", node));
+  episode.Expect(episode.Get("/v1/health/node/" + node + "?consistent").json, JsonList());
+  episode.Expect(episode.Get("/v1/catalog/node/" + node + "?consistent").json, nullptr);
   episode.Write("DELETE", absl::StrCat("/v1/kv/", kKeys, large, "?recurse"));
   episode.Sleep(2s);
 }

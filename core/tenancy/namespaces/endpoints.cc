@@ -144,7 +144,7 @@ Answer Update(Call& call) {
     KONSUL_ASSIGN_OR_RETURN(auto response, StoreAndReply(call, std::move(space), *before));
     if (response) return *std::move(response);
   }
-  return absl::FailedPreconditionError("The namespace keeps changing; try again");
+  return absl::FailedPreconditionError(kKeepsChanging);
 }
 
 Answer Delete(Call& call) {
@@ -153,7 +153,7 @@ Answer Delete(Call& call) {
   if (name == api::kDefaultNamespace) {
     return absl::InvalidArgumentError("The default namespace cannot be deleted");
   }
-  KONSUL_RETURN_IF_ERROR(api::ExecuteAsServer(call.node, Remove{name}).status());
+  KONSUL_RETURN_IF_ERROR(RemoveInSteps(call.node.root, {name}).status());
   return api::BoolReply(call.request, true);
 }
 

@@ -2,7 +2,6 @@
 #include <optional>
 #include <vector>
 
-#include "core/api/execute.h"
 #include "core/api/federation.h"
 #include "core/api/long_reads.h"
 #include "core/base/status.h"
@@ -23,7 +22,7 @@ absl::Status RemoveExpired(api::Node& node) {
         return true;
       }));
   for (const Remove& remove : expired) {
-    KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, api::ExecuteAsServer(node, remove));
+    KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, RemoveInSteps(node, remove));
     if (outcome.success)
       node.env.logger.Info("namespaces", "deleted an expired namespace", {{"name", remove.name}});
   }

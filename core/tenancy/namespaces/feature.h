@@ -8,6 +8,7 @@
 #include "core/api/feature.h"
 #include "core/tenancy/namespaces/commands.h"
 #include "core/tenancy/namespaces/nodes.h"
+#include "core/tenancy/namespaces/removal.h"
 #include "core/tenancy/namespaces/scoped.h"
 
 namespace konsul::namespaces {
@@ -20,7 +21,7 @@ inline constexpr state::Trigger kNodes = {state::Table::kNodes, &ForwardNode, tr
 inline constexpr state::Trigger kNodeChecks = {state::Table::kChecks, &ForwardCheck};
 
 struct Feature : api::Feature {
-  using Commands = std::tuple<Scoped, Store, Remove>;
+  using Commands = std::tuple<Scoped, Store, Remove, DeleteKeys>;
   using Records = std::tuple<tenant::Namespace>;
   static constexpr std::array kEndpoints = {&MakeEndpoints};
   static constexpr std::array kTriggers = {&kContents, &kNodes, &kNodeChecks};

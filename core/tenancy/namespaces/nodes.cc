@@ -7,6 +7,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/status.h"
+#include "core/catalog/large_node.h"
 #include "core/catalog/node.h"
 #include "core/catalog/reader.h"
 #include "core/catalog/tables.h"
@@ -27,16 +28,6 @@ using Step = absl::FunctionRef<absl::Status(Effects&)>;
 
 std::string AttachmentKey(absl::string_view node, uint64_t scope) {
   return absl::StrCat(state::NodePrefix(node), state::EncodeU64(scope));
-}
-
-std::vector<uint64_t> ScopesOf(const Effects& root, absl::string_view node) {
-  const std::string prefix = state::NodePrefix(node);
-  std::vector<uint64_t> scopes;
-  root.read().ScanPrefix(Table::kNodeScopes, prefix, [&](absl::string_view key, absl::string_view) {
-    scopes.push_back(state::DecodeU64(key.substr(prefix.size())).value_or(0));
-    return true;
-  });
-  return scopes;
 }
 
 // No write is dropped: the keys of checks and sessions are shorter than state::kScopedKeyMax.
@@ -106,7 +97,7 @@ absl::Status DetachNodes(Effects& root, uint64_t scope) {
 
 absl::Status ForwardNode(Effects& root, absl::string_view key,
                          std::optional<absl::string_view> value) {
-  for (const uint64_t scope : ScopesOf(root, key)) {
+  for (const uint64_t scope : catalog::AttachedScopes(root.read(), key)) {
     KONSUL_RETURN_IF_ERROR(RunIn(root, scope, [&](Effects& effects) {
       return value ? catalog::TouchServicesOf(effects, key) : RemoveFromNode(effects, key);
     }));
@@ -117,7 +108,8 @@ absl::Status ForwardNode(Effects& root, absl::string_view key,
 
 absl::Status ForwardCheck(Effects& root, absl::string_view key,
                           std::optional<absl::string_view> value) {
-  const std::vector<uint64_t> scopes = ScopesOf(root, key.substr(0, key.find('\0')));
+  const std::vector<uint64_t> scopes =
+      catalog::AttachedScopes(root.read(), key.substr(0, key.find('\0')));
   std::optional<Check> check;
   if (value && !scopes.empty()) {
     KONSUL_ASSIGN_OR_RETURN(check, record::Decode<Check>(*value));

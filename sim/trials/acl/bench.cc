@@ -105,6 +105,7 @@ class ScriptedReplication final : public api::Replication {
   }
   absl::Status CheckRestore() const override { return rig::Cluster::Unscripted(); }
   bool IsConfigured() const override { return true; }
+  bool IsDrPrimary() const override { return false; }
   std::optional<int64_t> LagOf(absl::string_view, bool) override { return std::nullopt; }
 
   const Script& script_;

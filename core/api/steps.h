@@ -1,0 +1,43 @@
+// Divides a large write into commands, between which other writes are applied
+// (docs/operations/features.md#large-writes).
+#ifndef KONSUL_CORE_API_STEPS_H_
+#define KONSUL_CORE_API_STEPS_H_
+
+#include <cstddef>
+#include <memory>
+
+#include "absl/status/statusor.h"
+#include "core/api/execute.h"
+#include "core/api/namespaces.h"
+#include "core/api/node.h"
+#include "core/base/status.h"
+
+namespace konsul::api {
+
+// Whether the namespace of `node` is gone, or has a successor. Never suspends.
+inline bool IsDeleted(Node& node) {
+  if (node.scope == 0) return false;
+  const std::shared_ptr<Node> current = FindNamespace(node.root, node.name_space);
+  return current == nullptr || current->scope != node.scope;
+}
+
+// Repeats an authorized command until it has no success or its namespace is deleted, and returns
+// how often it succeeded. `steps_max` ends a race with writers that add rows. Suspends; the errors
+// are those of ExecuteAsServer.
+template <typename Command>
+absl::StatusOr<size_t> ExecuteInSteps(Node& node, Command step, size_t steps_max) {
+  constexpr Duration kPauseForOthers = 5ms;
+  for (size_t steps = 0; steps < steps_max; ++steps) {
+    step.asked = Duration(node.env.clock.WallNow().ns);
+    const state::OutcomeOr outcome = ExecuteAsServer(node, step);
+    if (IsDeleted(node)) return steps;
+    KONSUL_RETURN_IF_ERROR(outcome.status());
+    if (!outcome->success) return steps;
+    KONSUL_RETURN_IF_ERROR(node.env.Sleep(kPauseForOthers));
+  }
+  return steps_max;
+}
+
+}  // namespace konsul::api
+
+#endif  // KONSUL_CORE_API_STEPS_H_
