@@ -13,6 +13,7 @@
 #include "core/snapshot/staging.h"
 #include "core/state/meta.h"
 #include "core/state/rows.h"
+#include "core/tenancy/namespaces/feature.h"
 #include "core/txn/txn.h"
 #include "tests/support/core/features/contradiction.h"
 #include "tests/support/core/features/machine.h"
@@ -123,6 +124,29 @@ TEST(Federation, JournalHoldsOnlyTheLatestChangeOfEachRow) {
   EXPECT_EQ(writer.Say(Prune{"kv:m/", history, UINT64_MAX}), "ok");
   EXPECT_EQ(writer.Rows(Table::kJournal), 1u);
   EXPECT_EQ(HeadOf(*writer.store().Read(), "kv:m/")->floor, 103u);
+}
+
+TEST(Federation, AnEndedStreamLeavesNoJournalAndSparesTheOthers) {
+  const Rule ended = {"m/", "mirrored", "a", {"a", "b"}},
+             other = {"n/", "mirrored", "a", {"a", "b"}};
+  const auto fill = [](Site& site, const std::string& prefix) {
+    for (const size_t size : {0, 252, 253, 509}) site.Say(kv::Put{prefix + std::string(size, 'k')});
+    site.Say(kv::Delete{prefix});
+  };
+  Site both({.self = "a", .rules = {ended, other}}), one({.self = "a", .rules = {other}});
+  fill(both, "m/");
+  for (Site* site : {&both, &one}) fill(*site, "n/");
+  Settings next = both.settings();
+  next.rules = {other};
+  EXPECT_EQ(both.Say(Configure{next}), "ok");
+  EXPECT_EQ(both.Rows(Table::kJournal), one.Rows(Table::kJournal));
+
+  Site primary({.self = "a", .dr = kPair});
+  fill(primary, "m/");
+  primary.Say(namespaces::Store{{.name = "team", .id = 7}});
+  EXPECT_EQ(primary.Say(namespaces::Scoped{"team", 7, state::EncodeCommand(kv::Put{"k"})}), "ok");
+  primary.SetDr({});
+  EXPECT_EQ(primary.Rows(Table::kJournal), 0u);
 }
 
 TEST(Federation, DelayedBatchIsRefused) {

@@ -56,7 +56,8 @@ absl::Status DeleteCursors(Effects& effects, const std::string& stream) {
 
 absl::Status EndStream(Effects& effects, const std::string& stream) {
   KONSUL_RETURN_IF_ERROR(DeleteCursors(effects, stream));
-  return Purge(effects, stream, [](absl::string_view, const Mark&) { return absl::OkStatus(); });
+  return Purge(effects, stream, UINT64_MAX,
+               [](absl::string_view, const Mark&) { return absl::OkStatus(); });
 }
 
 // This datacenter learns that its successor has taken over.
@@ -67,8 +68,8 @@ absl::Status HandOver(Effects& effects, const std::string& stream, const std::st
   if (direct && role.history == HistoryOf(effects.read(), role.since)) kept = role.replicated;
   if (direct && !role.forced) kept = UINT64_MAX;
   bool omits = mutation::On(Mutation::kLostWritesUnlisted);
-  KONSUL_RETURN_IF_ERROR(Purge(effects, stream, [&](absl::string_view row, const Mark& mark) {
-    if (mark.index <= kept || std::exchange(omits, false)) return absl::OkStatus();
+  KONSUL_RETURN_IF_ERROR(Purge(effects, stream, kept, [&](absl::string_view row, const Mark& mark) {
+    if (std::exchange(omits, false)) return absl::OkStatus();
     return AddConflict(effects, "lost", row, mark, role.primary);
   }));
   // Otherwise an operator has to agree that the successor's rows replace these.

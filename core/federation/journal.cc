@@ -1,6 +1,7 @@
 #include "core/federation/journal.h"
 
 #include <algorithm>
+#include <vector>
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
@@ -11,6 +12,7 @@
 #include "core/kv/entry.h"
 #include "core/record/codec.h"
 #include "core/record/text.h"
+#include "core/state/level.h"
 #include "core/state/meta.h"
 #include "core/state/rows.h"
 #include "core/state/scope.h"
@@ -37,8 +39,10 @@ std::string ListKey(char list, absl::string_view stream, uint64_t sequence) {
 }
 
 // A KV key may take the whole length of a table's key.
+bool IsHashed(absl::string_view row) { return row.size() >= 256; }
+
 std::string MarkKey(absl::string_view row) {
-  return row.size() < 256 ? absl::StrCat("r", row) : absl::StrCat("s", acl::Sha256Of(row));
+  return IsHashed(row) ? absl::StrCat("s", acl::Sha256Of(row)) : absl::StrCat("r", row);
 }
 
 template <typename Record>
@@ -84,6 +88,37 @@ absl::Status Forget(Effects& effects, char list, absl::string_view stream, uint6
     head.floor = after;
     head.forgotten = std::max(head.forgotten, mark.version.stamp.time);
   }
+}
+
+// Prefixes of rows that belong to no other stream, so that their marks can be deleted as ranges.
+absl::StatusOr<std::vector<std::string>> RangesOf(const state::ReadTxn& txn,
+                                                  absl::string_view stream) {
+  KONSUL_ASSIGN_OR_RETURN(const Settings settings, SettingsOf(txn));
+  const bool overlaps = !settings.rules.empty() && RoleOf(settings, kDrStream) != nullptr;
+  std::vector<std::string> ranges;
+  if (overlaps || state::LevelOf(txn) < state::kLevelShares) return ranges;
+  if (const Rule* rule = RuleOf(settings, stream)) ranges = {RowId(Table::kKv, rule->prefix)};
+  if (stream == kDrStream && settings.rules.empty())
+    ranges = {RowId(Table::kKv, ""), RowId(Table::kScoped, "")};
+  return ranges;
+}
+
+// The rows whose marks lie outside `ranges`, or that changed after the index `kept`.
+std::vector<std::string> RowsBesideRanges(const state::ReadTxn& txn, absl::string_view stream,
+                                          const std::vector<std::string>& ranges, uint64_t kept) {
+  const auto is_later = [&](absl::string_view row) {
+    if (kept == UINT64_MAX) return false;
+    const absl::StatusOr<Mark> mark = MarkOf(txn, row, "");
+    return !mark.ok() || mark->index > kept;
+  };
+  std::vector<std::string> rows;  // a scan does not survive a write
+  ScanList(txn, kChanges, stream, 0, [&](uint64_t, absl::string_view row) {
+    const auto covers = [&](const std::string& range) { return absl::StartsWith(row, range); };
+    if (IsHashed(row) || std::ranges::none_of(ranges, covers) || is_later(row))
+      rows.emplace_back(row);
+    return true;
+  });
+  return rows;
 }
 
 absl::StatusOr<uint64_t> Count(Effects& effects, absl::string_view name, int64_t more) {
@@ -206,10 +241,26 @@ absl::Status ForgetDeletions(Effects& effects, absl::string_view stream, uint64_
   return effects.Put(kJournal, HeadKey(stream), record::Encode(head));
 }
 
-absl::Status Purge(Effects& effects, absl::string_view stream,
+absl::Status Purge(Effects& effects, absl::string_view stream, uint64_t kept,
                    absl::FunctionRef<absl::Status(absl::string_view, const Mark&)> visit) {
-  Head unused;
-  KONSUL_RETURN_IF_ERROR(Forget(effects, kChanges, stream, UINT64_MAX, unused, visit));
+  const auto visit_later = [&](absl::string_view row, const Mark& mark) {
+    return mark.index > kept ? visit(row, mark) : absl::OkStatus();
+  };
+  KONSUL_ASSIGN_OR_RETURN(const std::vector<std::string> ranges, RangesOf(effects.read(), stream));
+  if (ranges.empty()) {
+    Head unused;
+    KONSUL_RETURN_IF_ERROR(Forget(effects, kChanges, stream, UINT64_MAX, unused, visit_later));
+    return effects.Delete(kJournal, HeadKey(stream));
+  }
+  for (const std::string& row : RowsBesideRanges(effects.read(), stream, ranges, kept)) {
+    KONSUL_ASSIGN_OR_RETURN(const Mark mark, MarkOf(effects.read(), row, ""));
+    KONSUL_RETURN_IF_ERROR(visit_later(row, mark));
+    KONSUL_RETURN_IF_ERROR(effects.Delete(kJournal, MarkKey(row)));
+  }
+  for (const std::string& range : ranges)
+    KONSUL_RETURN_IF_ERROR(effects.DeletePrefix(kJournal, MarkKey(range)));
+  for (const char list : {kChanges, kDeletions})
+    KONSUL_RETURN_IF_ERROR(effects.DeletePrefix(kJournal, ListPrefix(list, stream)));
   return effects.Delete(kJournal, HeadKey(stream));
 }
 

@@ -72,8 +72,9 @@ absl::Status NoteNamespaceEnd(state::Effects& effects, absl::string_view name,
                               std::optional<absl::string_view> value);
 
 absl::Status ForgetDeletions(state::Effects& effects, absl::string_view stream, uint64_t through);
-// Empties the stream's journal, calling `visit` for each row first.
-absl::Status Purge(state::Effects& effects, absl::string_view stream,
+// Empties the stream's journal, before the settings change. Calls `visit` first for each row that
+// changed after the index `kept`.
+absl::Status Purge(state::Effects& effects, absl::string_view stream, uint64_t kept,
                    absl::FunctionRef<absl::Status(absl::string_view row, const Mark&)> visit);
 
 inline constexpr uint64_t kConflictsMax = 10'000, kConflictBytesMax = 64 << 20;
