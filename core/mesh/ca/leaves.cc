@@ -46,6 +46,9 @@ constexpr int kForbidden = 403, kTooManyRequests = 429;
 constexpr Duration kSignTimeout = 30s, kRootsTimeout = 6min;
 // The wall clock may jump, as after a suspension, so it is read at least this often.
 constexpr Duration kClockCheck = 15s;
+// Each renewal starts a pass over all leaves. With many, a pause before it leaves time for others.
+constexpr size_t kLeavesWithoutPause = 256;
+constexpr Duration kPausePerLeaf = 2us;
 // Even a certificate with almost no lifetime is not renewed sooner.
 constexpr Duration kRenewalMin = 5s;
 // A leaf is unused after this time without a request; sooner if it was never issued.
@@ -215,11 +218,25 @@ Instant Leaves::DueAt(Entry& entry) {
 }
 
 void Leaves::Maintain() {
+  // Tokens take turns. For one token, certificates that are missing or close to their expiry come
+  // first, and then those that have waited the longest.
+  struct Due {
+    Entry* entry;
+    Share* share;
+    bool can_wait;
+    auto Rank() const { return std::tuple(share->turn, can_wait, entry->attempted); }
+  };
+  const auto can_wait = [&](const Entry& entry) {
+    const Duration margin = Until(entry.expires_wall, entry.renews_wall) / 2;
+    return IsUsable(entry) && Until(entry.expires_wall, env_.clock.WallNow()) > margin;
+  };
   Instant next;
   do {
+    if (entries_.size() > kLeavesWithoutPause && !env_.Sleep(entries_.size() * kPausePerLeaf).ok())
+      return;
     const Instant now = env_.clock.Now();
     next = entries_.empty() ? Instant::Never() : now + kClockCheck;
-    std::vector<Entry*> due;
+    std::vector<Due> due;
     for (auto it = entries_.begin(); it != entries_.end();) {
       Entry& entry = *(it++)->second;
       const Instant at = entry.busy ? Instant::Never() : std::max(DueAt(entry), paused_until_);
@@ -229,24 +246,15 @@ void Leaves::Maintain() {
         Evict(entry);
         continue;
       }
-      if (at <= now) due.push_back(&entry);
+      if (at <= now) due.push_back({&entry, &shares_.at(entry.owner), can_wait(entry)});
       if (at > now) next = std::min(next, at);
     }
-    // Tokens take turns. For one token, certificates that are missing or close to their expiry
-    // come first, and then those that have waited the longest.
-    const auto rank = [&](const Entry* each) {
-      const bool can_wait = IsUsable(*each) && Until(each->expires_wall, env_.clock.WallNow()) >
-                                                   Until(each->expires_wall, each->renews_wall) / 2;
-      return std::tuple(shares_.at(each->owner).turn, can_wait, each->attempted);
-    };
     for (; signing_ < kSigningMax && !due.empty(); ++signing_) {
-      const auto first =
-          std::min_element(due.begin(), due.end(),
-                           [&](const Entry* a, const Entry* b) { return rank(a) < rank(b); });
-      KONSUL_CHECK(!(*first)->busy, "two renewals of one leaf");
-      (*first)->busy = true;
-      shares_.at((*first)->owner).turn = ++turns_;
-      fibers_.Spawn("ca-renewal", [this, entry = *first] { Renew(*entry); });
+      const auto first = std::ranges::min_element(due, {}, &Due::Rank);
+      KONSUL_CHECK(!first->entry->busy, "two renewals of one leaf");
+      first->entry->busy = true;
+      first->share->turn = ++turns_;
+      fibers_.Spawn("ca-renewal", [this, entry = first->entry] { Renew(*entry); });
       due.erase(first);
     }
   } while (!absl::IsCancelled(work_.Wait(next)));
