@@ -1,5 +1,7 @@
 #include "core/acl/binding.h"
 
+#include <boost/json/serialize.hpp>
+
 #include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
@@ -116,8 +118,15 @@ absl::StatusOr<std::string> BoundNamespace(const NamespaceRule& rule, const Clai
 
 }  // namespace
 
-absl::Status ValidateNamespaceRules(const AuthMethod& method, const Claims& sample) {
+size_t SelectorWork(const Claims& claims) {
+  constexpr size_t kParsing = 4096;
+  return kParsing + boost::json::serialize(claims).size() / 4;
+}
+
+absl::Status ValidateNamespaceRules(api::LongReads& reads, const AuthMethod& method,
+                                    const Claims& sample) {
   for (const NamespaceRule& rule : method.namespace_rules) {
+    KONSUL_RETURN_IF_ERROR(reads.Work(SelectorWork(sample)));
     absl::Status status = Selects(rule.selector, sample).status();
     status.Update(BoundNamespace(rule, sample).status());
     KONSUL_RETURN_IF_ERROR(Annotate(status, "Invalid Auth Method: NamespaceRules"));
@@ -125,9 +134,12 @@ absl::Status ValidateNamespaceRules(const AuthMethod& method, const Claims& samp
   return absl::OkStatus();
 }
 
-absl::Status BindNamespace(const AuthMethod& method, const Claims& claims, Token& token) {
+absl::Status BindNamespace(api::LongReads& reads, const AuthMethod& method, const Claims& claims,
+                           Token& token) {
   token.name_space = method.name_space;
+  const size_t rule_work = method.namespace_rules.empty() ? 0 : SelectorWork(claims);
   for (const NamespaceRule& rule : method.namespace_rules) {
+    KONSUL_RETURN_IF_ERROR(reads.Work(rule_work));
     // An error must not leave the token in the default namespace.
     KONSUL_ASSIGN_OR_RETURN(const bool selected, Selects(rule.selector, claims));
     if (!selected) continue;

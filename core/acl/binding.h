@@ -1,4 +1,5 @@
-// Binding rules: from the claims of a login to the links of its token. Suspends only as `txn` does.
+// Binding rules: from the claims of a login to the links of its token. Suspends only through `txn`
+// or `reads`.
 #ifndef KONSUL_CORE_ACL_BINDING_H_
 #define KONSUL_CORE_ACL_BINDING_H_
 
@@ -11,14 +12,19 @@ namespace konsul::acl {
 // An empty selector selects all. FailedPrecondition for an invalid one.
 absl::StatusOr<bool> Selects(const std::string& selector, const Claims& claims);
 
+// The time of one selector for these claims, as the bytes that could be read in it.
+size_t SelectorWork(const Claims& claims);
+
 // FailedPrecondition for a selector or name that cannot work with claims of this shape.
 absl::Status ValidateBinding(const BindingRule& rule, const Claims& sample);
 
-absl::Status ValidateNamespaceRules(const AuthMethod& method, const Claims& sample);
+absl::Status ValidateNamespaceRules(api::LongReads& reads, const AuthMethod& method,
+                                    const Claims& sample);
 
 // Sets the token's namespace: that of the first matching NamespaceRule, or else the method's.
 // FailedPrecondition when the claims yield an invalid name.
-absl::Status BindNamespace(const AuthMethod& method, const Claims& claims, Token& token);
+absl::Status BindNamespace(api::LongReads& reads, const AuthMethod& method, const Claims& claims,
+                           Token& token);
 
 // Adds what the rule grants, if it selects these claims. A role or policy that does not exist is
 // skipped. FailedPrecondition when the claims yield an invalid name.

@@ -162,7 +162,8 @@ Answer AuthUrl(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const std::string tag, flow.Derive("tag", content));
   KONSUL_ASSIGN_OR_RETURN(const BrowserLogin login,
                           flow.LoginOf(tag.substr(0, kTagBytes) + content));
-  KONSUL_ASSIGN_OR_RETURN(const auto provider, MakeProvider(flow.method));
+  KONSUL_ASSIGN_OR_RETURN(const auto provider,
+                          MakeProvider(flow.method, call.node.long_reads.BackgroundPace()));
   KONSUL_ASSIGN_OR_RETURN(const std::string url, provider->AuthUrl(node, login));
   // Clients open it, and it may come from the provider's metadata.
   if (!url.starts_with("https://") && !url.starts_with("http://"))
@@ -192,7 +193,8 @@ Answer Complete(Call& call, Flow& flow, const std::string& encoded, const std::s
   if (code.empty()) return absl::InvalidArgumentError("Missing Code");
 
   KONSUL_ASSIGN_OR_RETURN(const BrowserLogin login, flow.LoginOf(state));
-  KONSUL_ASSIGN_OR_RETURN(const auto provider, MakeProvider(flow.method));
+  KONSUL_ASSIGN_OR_RETURN(const auto provider,
+                          MakeProvider(flow.method, call.node.long_reads.BackgroundPace()));
   KONSUL_ASSIGN_OR_RETURN(const Verified verified, provider->Callback(node, login, code));
   KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, api::ExecuteAsServer(node, use));
   if (!outcome.success) return used;

@@ -152,7 +152,8 @@ absl::StatusOr<std::string> JwkOfPem(const std::string& pem) {
 
 absl::StatusOr<json::value> VerifySignature(absl::string_view token,
                                             const std::vector<std::string>& keys,
-                                            const std::vector<std::string>& algorithms) {
+                                            const std::vector<std::string>& algorithms,
+                                            state::Pace pace) {
   if (token.size() > kJwtBytesMax)
     return Invalid(absl::StrCat("the token has more than ", kJwtBytesMax, " bytes"));
   const std::vector<absl::string_view> parts = absl::StrSplit(token, '.');
@@ -168,6 +169,7 @@ absl::StatusOr<json::value> VerifySignature(absl::string_view token,
   }
   if (header.get_object().contains("crit"))
     return Invalid("the token has critical header extensions");
+  size_t tried = 0;
   for (const std::string& jwk : keys) {
     json::value key = record::ParseJson(jwk).value_or(nullptr);
     if (!key.is_object()) continue;
@@ -179,6 +181,7 @@ absl::StatusOr<json::value> VerifySignature(absl::string_view token,
     if (edwards ? IsSignedByEdwardsKey(token, key.get_object())
                 : IsSignedBy(token, PublicPart(key.get_object(), type)))
       return payload;
+    if (++tried % kKeysPerSlice == 0) KONSUL_RETURN_IF_ERROR(pace.GiveWay());
   }
   return absl::NotFoundError("no known key has signed the token");
 }

@@ -1,5 +1,5 @@
-// JSON Web Tokens (RFC 7519). cjose checks the signatures. Pure; errors are InvalidArgument and
-// never contain the token.
+// JSON Web Tokens (RFC 7519). cjose checks the signatures. Nothing suspends but through a `pace`.
+// Errors are InvalidArgument or those of the pace, and never contain the token.
 #ifndef KONSUL_CORE_ACL_JWT_H_
 #define KONSUL_CORE_ACL_JWT_H_
 
@@ -10,10 +10,13 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "core/base/time.h"
+#include "core/state/pace.h"
 
 namespace konsul::acl {
 
 inline constexpr size_t kJwtBytesMax = 64 << 10;
+// Parsing a key or checking a signature takes up to a millisecond.
+inline constexpr size_t kKeysPerSlice = 3;
 
 // Asymmetric only: a public key must never serve as an HMAC secret.
 bool IsSupportedAlgorithm(absl::string_view name);
@@ -25,7 +28,8 @@ absl::StatusOr<std::string> JwkOfPem(const std::string& pem);
 // the token is well formed but none has.
 absl::StatusOr<boost::json::value> VerifySignature(absl::string_view token,
                                                    const std::vector<std::string>& keys,
-                                                   const std::vector<std::string>& algorithms);
+                                                   const std::vector<std::string>& algorithms,
+                                                   state::Pace pace = {});
 
 struct Expectations {
   std::string issuer;                  // empty: any

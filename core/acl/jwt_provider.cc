@@ -51,15 +51,19 @@ struct JwtProvider final : JwtVerifier {
   absl::StatusOr<json::value> Payload(api::Node& node,
                                       const std::string& bearer_token) const override {
     Expectations bound = expected;
-    absl::StatusOr<json::value> payload = VerifySignature(bearer_token, keys, algorithms);
+    // Of a copy, because another login may replace a downloaded set meanwhile.
+    const auto verify = [&](const std::vector<std::string>& current) {
+      return VerifySignature(bearer_token, std::vector(current), algorithms,
+                             node.long_reads.BackgroundPace());
+    };
+    absl::StatusOr<json::value> payload = verify(keys);
     if (keys.empty() && absl::IsNotFound(payload.status())) {
       const std::shared_ptr<Runtime::KeySet> set = KeySetOf(Runtime::Of(node));
       const Instant now = node.env.clock.Now();
-      if (now < set->fetched + kKeysAgeMax)
-        payload = VerifySignature(bearer_token, set->keys, algorithms);
+      if (now < set->fetched + kKeysAgeMax) payload = verify(set->keys);
       if (!payload.ok()) {
         KONSUL_RETURN_IF_ERROR(DownloadKeys(node, *set));
-        payload = VerifySignature(bearer_token, set->keys, algorithms);
+        payload = verify(set->keys);
       }
       if (bound.issuer.empty()) bound.issuer = set->issuer;
     }
@@ -160,7 +164,8 @@ json::value ClaimAt(const json::value& payload, const std::string& name) {
 }
 
 absl::StatusOr<std::unique_ptr<JwtVerifier>> MakeJwtProvider(const AuthMethod& method,
-                                                             const json::value& config) {
+                                                             const json::value& config,
+                                                             state::Pace pace) {
   auto provider = std::make_unique<JwtProvider>();
   provider->method = method.Key();
   provider->method_index = method.modify_index;
@@ -201,6 +206,7 @@ absl::StatusOr<std::unique_ptr<JwtVerifier>> MakeJwtProvider(const AuthMethod& m
       return Annotate(key.status(),
                       absl::StrCat("JWTValidationPubKeys[", provider->keys.size(), "]"));
     provider->keys.push_back(*std::move(key));
+    if (provider->keys.size() % kKeysPerSlice == 0) KONSUL_RETURN_IF_ERROR(pace.GiveWay());
   }
   if (provider->algorithms.empty()) provider->algorithms = {"RS256"};
   if (!absl::c_all_of(provider->algorithms, IsSupportedAlgorithm)) {

@@ -24,7 +24,8 @@ class JwtVerifier : public Provider {
 
 // For MakeProvider. Errors lack its prefix.
 absl::StatusOr<std::unique_ptr<JwtVerifier>> MakeJwtProvider(const AuthMethod& method,
-                                                             const boost::json::value& config);
+                                                             const boost::json::value& config,
+                                                             state::Pace pace = {});
 
 // A name that starts with a slash is a JSON pointer. Null if `payload`, an object, lacks the claim.
 boost::json::value ClaimAt(const boost::json::value& payload, const std::string& name);

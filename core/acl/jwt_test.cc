@@ -6,6 +6,7 @@
 #include <boost/json.hpp>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
@@ -45,6 +46,23 @@ class Signer {
   std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)> key_{
       EVP_PKEY_Q_keygen(nullptr, nullptr, "RSA", size_t{2048}), EVP_PKEY_free};
 };
+
+TEST(Jwt, OthersRunWhileManyKeysAreTried) {
+  const Signer signer, other;
+  std::vector keys(2 * kKeysPerSlice, other.Jwk());
+  keys.push_back(signer.Jwk());
+  const std::string token = signer.Sign(R"({"alg":"RS256"})");
+  int yields = 0;
+  absl::Status status;
+  const state::Pace pace(1, [&] {
+    ++yields;
+    return status;
+  });
+  EXPECT_TRUE(VerifySignature(token, keys, {"RS256"}, pace).ok());
+  EXPECT_EQ(yields, 2);
+  status = absl::CancelledError("");
+  EXPECT_EQ(VerifySignature(token, keys, {"RS256"}, pace).status(), status);
+}
 
 TEST(Jwt, AcceptsOnlyIntactTokensOfAKnownKeyAndAlgorithm) {
   const Signer signer, other;

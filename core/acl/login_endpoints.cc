@@ -69,8 +69,7 @@ absl::StatusOr<bool> HasAssignment(api::Node& node, const User& user, const Toke
 }
 
 absl::Status BindAll(api::Node& node, const Claims& claims, Token& token) {
-  // Parsing a selector takes about as long as reading this many bytes.
-  constexpr size_t kRuleWork = 4096;
+  const size_t rule_work = SelectorWork(claims);
   const api::FrozenTables tables(node.long_reads, node.store);
   absl::Status status;
   tables.ScanPrefix(state::Table::kAclIndex, MethodPrefix(BindingRule::kTable, MethodKeyOf(token)),
@@ -79,7 +78,7 @@ absl::Status BindAll(api::Node& node, const Claims& claims, Token& token) {
                       status = rule.ok() && *rule
                                    ? Bind(tables, **rule, claims, node.options.datacenter, token)
                                    : rule.status();
-                      return status.ok() && tables.Work(kRuleWork).ok();
+                      return status.ok() && tables.Work(rule_work).ok();
                     });
   return tables.status().ok() ? status : tables.status();
 }
@@ -103,7 +102,8 @@ Answer Login(Call& call) {
   if (!method) return TokenNotFound();
   // Signatures are costly, and anybody may ask.
   KONSUL_RETURN_IF_ERROR(node.env.scheduler.YieldInBackground());
-  KONSUL_ASSIGN_OR_RETURN(const auto provider, MakeProvider(*method));
+  KONSUL_ASSIGN_OR_RETURN(const auto provider,
+                          MakeProvider(*method, node.long_reads.BackgroundPace()));
   const auto log_in = [&]() -> Answer {
     if (reader.IsThere("Username") || reader.IsThere("Password")) {
       KONSUL_ASSIGN_OR_RETURN(const Verified login, provider->VerifyPassword(node, user, password));
@@ -143,7 +143,7 @@ Answer IssueToken(Call& call, const AuthMethod& method, const Verified& login,
   std::optional<Duration> ttl = record::ParseDuration(method.token_ttl);
   if (!ttl && login.subject) ttl = kUserTokenTtl;
   if (ttl) token.expires = FormatTime({(Instant{now.ns} + *ttl).ns});
-  absl::Status bound = BindNamespace(method, login.claims, token);
+  absl::Status bound = BindNamespace(node.long_reads, method, login.claims, token);
   if (bound.ok()) bound = BindAll(node, login.claims, token);
   KONSUL_ASSIGN_OR_RETURN(const auto current,
                           state::FindRow<AuthMethod>(*node.store.Read(), method.Key()));

@@ -231,7 +231,8 @@ absl::Status Prepare(const api::Call& call, const state::ReadTxn&, AuthMethod& m
     KONSUL_RETURN_IF_ERROR(RequireClusterAdmin(
         call, "Configuring an auth method other than jwt with JWTValidationPubKeys"));
   }
-  KONSUL_ASSIGN_OR_RETURN(const auto provider, MakeProvider(method));
+  KONSUL_ASSIGN_OR_RETURN(const auto provider,
+                          MakeProvider(method, call.node.long_reads.BackgroundPace()));
   // An older server would show the method's secrets to readers.
   if (method.type != "jwt" && method.type != "kubernetes")
     KONSUL_RETURN_IF_ERROR(api::RequireLevel(call.node, state::kLevelTenancy));
@@ -239,11 +240,12 @@ absl::Status Prepare(const api::Call& call, const state::ReadTxn&, AuthMethod& m
     KONSUL_RETURN_IF_ERROR(api::RequireLevel(call.node, state::kLevelZones));
   if (method.namespace_rules.empty()) return absl::OkStatus();
   KONSUL_RETURN_IF_ERROR(method.Validate());
-  KONSUL_RETURN_IF_ERROR(ValidateNamespaceRules(method, provider->SampleClaims()));
+  KONSUL_RETURN_IF_ERROR(
+      ValidateNamespaceRules(call.node.long_reads, method, provider->SampleClaims()));
   return api::RequireLevel(call.node, state::kLevelTenancy);
 }
 
-absl::Status Prepare(const api::Call&, const state::ReadTxn& txn, BindingRule& rule,
+absl::Status Prepare(const api::Call& call, const state::ReadTxn& txn, BindingRule& rule,
                      const std::optional<BindingRule>& before) {
   if (before && rule.auth_method.empty()) rule.auth_method = before->auth_method;
   if (before && rule.auth_method != before->auth_method)
@@ -254,7 +256,8 @@ absl::Status Prepare(const api::Call&, const state::ReadTxn& txn, BindingRule& r
   if (!method)
     return Refused(absl::StrCat("cannot find auth method with name \"",
                                 absl::Utf8SafeCEscape(rule.auth_method), "\""));
-  KONSUL_ASSIGN_OR_RETURN(const auto provider, MakeProvider(*method));
+  KONSUL_ASSIGN_OR_RETURN(const auto provider,
+                          MakeProvider(*method, call.node.long_reads.BackgroundPace()));
   return ValidateBinding(rule, provider->SampleClaims());
 }
 

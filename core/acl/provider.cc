@@ -34,19 +34,20 @@ std::string ResolveLocation(absl::string_view url, absl::string_view location) {
 
 }  // namespace
 
-absl::StatusOr<std::unique_ptr<Provider>> MakeProvider(const AuthMethod& method) {
+absl::StatusOr<std::unique_ptr<Provider>> MakeProvider(const AuthMethod& method,
+                                                       const state::Pace& pace) {
   const boost::json::value config =
       record::ParseJson(method.config).value_or(boost::json::object());
   absl::StatusOr<std::unique_ptr<Provider>> provider = absl::InvalidArgumentError(
       "Type should be one of: aws-iam, github, jwt, kubernetes, ldap, oidc, saml");
-  if (method.type == "jwt") provider = MakeJwtProvider(method, config);
+  if (method.type == "jwt") provider = MakeJwtProvider(method, config, pace);
   if (method.type == "kubernetes") provider = MakeKubernetesProvider(config);
   if (method.type == "aws-iam") provider = MakeAwsProvider(config);
   if (method.type == "ldap") provider = MakeLdapProvider(method, config);
   if (method.type == "saml") provider = MakeSamlProvider(method, config);
   if (method.type == "oidc") provider = MakeOidcProvider(method, config);
   if (method.type == "github") provider = MakeGithubProvider(config);
-  if (provider.ok()) return provider;
+  if (provider.ok() || absl::IsCancelled(provider.status())) return provider;
   return absl::FailedPreconditionError(
       absl::StrCat("Invalid Auth Method: ",
                    absl::StripPrefix(provider.status().message(), record::kDecodeFailed)));

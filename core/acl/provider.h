@@ -72,8 +72,10 @@ class Provider {
   virtual std::vector<Refreshed> Refresh(api::Node& node, const std::vector<Subject>& users) const;
 };
 
-// FailedPrecondition says what is wrong with the method's type or configuration.
-absl::StatusOr<std::unique_ptr<Provider>> MakeProvider(const AuthMethod& method);
+// FailedPrecondition says what is wrong with the method's type or configuration. Suspends through
+// `pace` while it parses many keys.
+absl::StatusOr<std::unique_ptr<Provider>> MakeProvider(const AuthMethod& method,
+                                                       const state::Pace& pace = {});
 
 // For MakeProvider. Errors lack its prefix.
 absl::StatusOr<std::unique_ptr<Provider>> MakeKubernetesProvider(const boost::json::value& config);

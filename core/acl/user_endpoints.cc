@@ -141,7 +141,7 @@ Answer ListSyncs(Call& call) {
   std::vector<SyncStatus> all;
   for (const AuthMethod& method : methods) {
     KONSUL_RETURN_IF_ERROR(tables->Work(method.config.size()));
-    const auto provider = MakeProvider(method);
+    const auto provider = MakeProvider(method, call.node.long_reads.BackgroundPace());
     if (!provider.ok() || (*provider)->SyncInterval() == Duration::zero()) continue;
     KONSUL_ASSIGN_OR_RETURN(const SyncState stored, FindSyncState(*tables, method.Key()));
     const UserSync* sync = Runtime::Of(call.node).user_sync;
@@ -163,7 +163,8 @@ Answer SyncNow(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(
       const auto method, FindIn<AuthMethod>(*node.store.Read(), call.caller.name_space, call.rest));
   if (!method) return absl::NotFoundError("No such auth method");
-  KONSUL_ASSIGN_OR_RETURN(const auto provider, MakeProvider(*method));
+  KONSUL_ASSIGN_OR_RETURN(const auto provider,
+                          MakeProvider(*method, call.node.long_reads.BackgroundPace()));
   const Duration interval = provider->SyncInterval();
   if (interval == Duration::zero())
     return absl::InvalidArgumentError(
