@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator
 from typing import Any
 
 import dataset
-from deployment import HTTP_PORT, Client, Datacenter, Failed, wait_until
+from deployment import HTTP_PORT, Client, Datacenter, Failed, Server, wait_until
 
 WRITERS, RETRIES_MAX, TXN_OPERATIONS = 8, 20, 128
 
@@ -24,6 +24,7 @@ class Request:
     body: Any = None  # bytes, or a value for JSON
     token: str = ""
     accept: str = "*/*"
+    headers: dict[str, str] = dataclasses.field(default_factory=dict)
 
     def __post_init__(self) -> None:
         if self.body is not None and not isinstance(self.body, bytes):
@@ -35,7 +36,7 @@ class Request:
 
     def send(self, client: Client) -> bytes:
         """Anything but success ends the case, because a refusal would be cheap."""
-        headers = {"Content-Type": "application/json", "Accept": self.accept}
+        headers = {"Content-Type": "application/json", "Accept": self.accept, **self.headers}
         if self.token:
             headers["X-Consul-Token"] = self.token
         for _ in range(RETRIES_MAX):
@@ -49,10 +50,11 @@ class Request:
 
 
 class Site:
-    """All requests go to the leader."""
+    """All requests go to the leader, or to the given agent."""
 
-    def __init__(self, stack: contextlib.ExitStack, datacenter: Datacenter) -> None:
-        self.stack, self.datacenter, self.leader = stack, datacenter, datacenter.leader()
+    def __init__(self, stack: contextlib.ExitStack, datacenter: Datacenter,
+                 agent: Server | None = None) -> None:
+        self.stack, self.datacenter, self.leader = stack, datacenter, agent or datacenter.leader()
 
     def client(self) -> contextlib.closing[Client]:
         with self.datacenter.client(self.leader) as admin:
@@ -87,9 +89,17 @@ class Site:
         self.transact(dataset.nodes(100))
         self.transact(dataset.instances((n % 100, f"s{n}") for n in range(count)), space)
 
-    def await_metric(self, name: str, least: int) -> None:
+    def expect(self, target: str, count: int) -> None:
+        """Ends the case unless the list has that length, so that it cannot miss its limit unnoticed."""
+        if (found := len(self.call("GET", target))) != count:
+            raise Failed(f"GET {target[:60]}: {found} items instead of {count}")
+
+    def metric(self, name: str) -> float:
         with self.client() as client:
-            wait_until(f"{name} to reach {least}", lambda: client.metrics().get(name, 0) >= least)
+            return float(client.metrics().get(name, 0))
+
+    def await_metric(self, name: str, least: int) -> None:
+        wait_until(f"{name} to reach {least}", lambda: self.metric(name) >= least)
 
     def hold(self, requests: Iterable[Request]) -> list[socket.socket]:
         """Sends each request on a connection of its own, which stays open until the case ends."""

@@ -17,8 +17,15 @@ import time
 from collections.abc import Callable
 
 import limit_cases
-import limit_cases_clients  # noqa: F401 (registers cases)
+import limit_cases_acl  # noqa: F401 (registers cases)
+import limit_cases_agent  # noqa: F401
+import limit_cases_catalog  # noqa: F401
+import limit_cases_clients  # noqa: F401
+import limit_cases_config  # noqa: F401
+import limit_cases_federation  # noqa: F401
+import limit_cases_kv  # noqa: F401
 import limit_cases_mesh  # noqa: F401
+import limit_cases_operations  # noqa: F401
 import report
 from deployment import Client, Datacenter, Failed
 from limit_site import Request, Site

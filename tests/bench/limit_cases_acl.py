@@ -1,0 +1,109 @@
+"""The cases of limits.py for the ACL objects of the default namespace, and for logins."""
+
+import functools
+
+import secure
+from deployment import scratch, wait_until
+from limit_cases import Load, case, get, put
+from limit_site import Request, Site
+
+# isort: split
+from secured import DENY
+from test_acl_login import Key
+
+READ = 'key_prefix "" { policy = "read" }'
+
+
+def add_policy(site: Site, rules: str = READ) -> dict[str, object]:
+    return dict(wait_until("ACLs", lambda: site.call("PUT", "/v1/acl/policy", {"Name": "p", "Rules": rules})))
+
+
+def method(name: str, *keys: Key, algorithm: str = "ES256") -> dict[str, object]:
+    return {"Name": name, "Type": "jwt", "Config": {
+        "JWTValidationPubKeys": [key.public for key in keys], "JWTSupportedAlgs": [algorithm],
+        "BoundAudiences": ["konsul"], "ClaimMappings": {"sub": "name"},
+        "ListClaimMappings": {"groups": "groups"}}}
+
+
+def binding(selector: str = "") -> Request:
+    return put("/v1/acl/binding-rule",
+               {"AuthMethod": "m0", "Selector": selector, "BindType": "policy", "BindName": "p"})
+
+
+def login(jwt: str) -> Request:
+    return Request("POST", "/v1/acl/login", {"AuthMethod": "m0", "BearerToken": jwt})
+
+
+@case("140,000 tokens of the 1,000,000 allowed, which exceed the token cache, are listed", acl=DENY)
+def tokens(site: Site) -> Load:
+    add_policy(site)
+    site.call("PUT", "/v1/kv/a", b"x")
+    secrets = [secure.SECRET % n for n in range(1, 140_001)]
+    site.send(put("/v1/acl/token", {"SecretID": each, "Policies": [{"Name": "p"}]}) for each in secrets)
+    site.send(get("/v1/kv/a", token=each) for each in secrets)
+    return [get("/v1/acl/tokens")]
+
+
+@case("1,000 auth methods; one with 50,000 tokens is deleted", acl=DENY)
+def auth_methods(site: Site) -> Load:
+    add_policy(site)
+    key = Key(scratch(site.stack), "key", "RSA")
+    site.send(put("/v1/acl/auth-method", method(f"m{n}", key, algorithm="RS256")) for n in range(1000))
+    site.send([binding()])
+    site.send([login(key.sign())] * 50_000)
+
+    def list_and_delete() -> None:
+        site.expect("/v1/acl/auth-methods", 1000)
+        site.call("DELETE", "/v1/acl/auth-method/m0")
+    return list_and_delete
+
+
+@case("Logins with a JWT of 64 KiB and the last of 64 keys, at a method with 256 namespace rules", acl=DENY)
+def logins(site: Site) -> Load:
+    add_policy(site)
+    keys = [Key(scratch(site.stack), "key", "EC") for _ in range(64)]
+    rules = [{"Selector": f"other{n} in list.groups", "BindNamespace": "first"} for n in range(256)]
+    site.call("PUT", "/v1/acl/auth-method", method("m0", *keys) | {"NamespaceRules": rules})
+    site.send([binding()])
+    return [login(keys[-1].sign(groups=[f"g{n:08}" for n in range(3750)]))]
+
+
+@case("Logins at an auth method with 100,000 binding rules", acl=DENY)
+def binding_rules(site: Site) -> Load:
+    add_policy(site)
+    key = Key(scratch(site.stack), "key", "EC")
+    site.call("PUT", "/v1/acl/auth-method", method("m0", key))
+    site.send(binding(f'value.name == "user{n}"') for n in range(100_000))
+    return [login(key.sign(sub="user0")), get("/v1/acl/binding-rules")]
+
+
+@case("A role with 100,000 assignments is deleted", acl=DENY)
+def assignments(site: Site) -> Load:
+    add_policy(site)
+    role = site.call("PUT", "/v1/acl/role", {"Name": "r", "Policies": [{"Name": "p"}]})
+    unused = f"https://{site.datacenter.subnet}.250"  # Nobody logs in.
+    site.call("PUT", "/v1/acl/auth-method", {"Name": "sso", "Type": "github", "Config": {
+        "URL": unused, "ClientID": "a", "ClientSecret": "b", "AllowedRedirectURIs": [unused],
+        "AllowedOrganizations": ["c"]}})
+    site.send(put("/v1/acl/assignment", {"Role": {"Name": "r"}, "AuthMethod": "sso", "Group": f"g{n}"})
+              for n in range(100_000))
+
+    def list_and_delete() -> None:
+        site.expect("/v1/acl/assignments", 100_000)
+        site.expect("/v1/acl/groups", 100_000)
+        site.call("DELETE", f"/v1/acl/role/{role['ID']}")
+    return list_and_delete
+
+
+@case("A token whose changing policy has 256 namespace blocks reads in each, and tests 64 permissions",
+      acl=DENY)
+def namespace_blocks(site: Site) -> Load:
+    grants = "".join(f'key_prefix "{n}/" {{ policy = "read" }}\n' for n in range(24))
+    policy = add_policy(site, "".join(f'namespace "t{n}" {{\n{grants}}}\n' for n in range(256)))
+    site.send(put("/v1/namespace", {"Name": f"t{n}"}) for n in range(256))
+    site.send(put(f"/v1/kv/0/a?ns=t{n}", b"x") for n in range(256))
+    token = site.call("PUT", "/v1/acl/token", {"Policies": [{"Name": "p"}]})["SecretID"]
+    send = functools.partial(Request, token=token)
+    tests = [{"Resource": "key", "Segment": f"{n}/a", "Access": "read"} for n in range(64)]
+    return [put(f"/v1/acl/policy/{policy['ID']}", policy), send("POST", "/v1/internal/acl/authorize", tests),
+            send("GET", "/v1/namespaces"), *(send("GET", f"/v1/kv/0/a?ns=t{n}") for n in range(256))]
