@@ -39,8 +39,8 @@ def tokens(site: Site) -> Load:
     add_policy(site)
     site.call("PUT", "/v1/kv/a", b"x")
     secrets = [secure.SECRET % n for n in range(1, 140_001)]
-    site.send(put("/v1/acl/token", {"SecretID": each, "Policies": [{"Name": "p"}]}) for each in secrets)
-    site.send(get("/v1/kv/a", token=each) for each in secrets)
+    site.send_many(put("/v1/acl/token", {"SecretID": each, "Policies": [{"Name": "p"}]}) for each in secrets)
+    site.send_many(get("/v1/kv/a", token=each) for each in secrets)
     return [get("/v1/acl/tokens")]
 
 
@@ -49,8 +49,10 @@ def auth_methods(site: Site) -> Load:
     add_policy(site)
     key = Key(scratch(site.stack), "key", "RSA")
     site.send(put("/v1/acl/auth-method", method(f"m{n}", key, algorithm="RS256")) for n in range(1000))
-    site.send([binding()])
-    site.send([login(key.sign())] * 50_000)
+    site.send_many(put("/v1/acl/import/token", {
+        "AccessorID": secure.SECRET % (10**6 + n), "SecretID": secure.SECRET % (2 * 10**6 + n),
+        "AuthMethod": "m0", "Policies": [{"Name": "p"}]}) for n in range(50_000))
+    site.expect("/v1/acl/tokens?authmethod=m0", 50_000)
 
     def list_and_delete() -> None:
         site.expect("/v1/acl/auth-methods", 1000)
@@ -73,7 +75,7 @@ def binding_rules(site: Site) -> Load:
     add_policy(site)
     key = Key(scratch(site.stack), "key", "EC")
     site.call("PUT", "/v1/acl/auth-method", method("m0", key))
-    site.send(binding(f'value.name == "user{n}"') for n in range(100_000))
+    site.send_many(binding(f'value.name == "user{n}"') for n in range(100_000))
     return [login(key.sign(sub="user0")), get("/v1/acl/binding-rules")]
 
 
@@ -85,8 +87,8 @@ def assignments(site: Site) -> Load:
     site.call("PUT", "/v1/acl/auth-method", {"Name": "sso", "Type": "github", "Config": {
         "URL": unused, "ClientID": "a", "ClientSecret": "b", "AllowedRedirectURIs": [unused],
         "AllowedOrganizations": ["c"]}})
-    site.send(put("/v1/acl/assignment", {"Role": {"Name": "r"}, "AuthMethod": "sso", "Group": f"g{n}"})
-              for n in range(100_000))
+    site.send_many(put("/v1/acl/assignment", {"Role": {"Name": "r"}, "AuthMethod": "sso", "Group": f"g{n}"})
+                   for n in range(100_000))
 
     def list_and_delete() -> None:
         site.expect("/v1/acl/assignments", 100_000)

@@ -7,6 +7,7 @@ import socket
 import struct
 import threading
 import time
+from collections.abc import Callable
 
 import dataset
 from deployment import DNS_PORT, Failed, fresh_subnet, wait_until
@@ -19,7 +20,7 @@ from secured import configure
 SILENT = fresh_subnet() + ".1"  # the address of the recursor, which is needed before the servers start
 
 
-def sink(site: Site, delay: float = 0) -> str:
+def sink(site: Site, delay: float = 0, notify: Callable[[], None] = lambda: None) -> str:
     """The address of an HTTP server that responds to anything with 200."""
     address = (f"{site.datacenter.subnet}.250", 0)
     listener = site.stack.enter_context(socket.create_server(address, backlog=4096))
@@ -27,6 +28,7 @@ def sink(site: Site, delay: float = 0) -> str:
     def respond(connection: socket.socket) -> None:
         with connection, contextlib.suppress(OSError):
             connection.recv(1 << 20)
+            notify()
             time.sleep(delay)
             connection.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: 0\r\nConnection: close\r\n\r\n")
             while connection.recv(1 << 20):
@@ -64,18 +66,19 @@ def external_checks(site: Site) -> Load:
 
 @case("1,024 watches of one key, with HTTP handlers; 16 log monitors")
 def watches(site: Site) -> Load:
+    calls = threading.Semaphore(0)
     watch = {"type": "key", "key": "w", "namespace": "first", "handler_type": "http",
-             "http_handler_config": {"path": f"http://{sink(site)}/"}}
+             "http_handler_config": {"path": f"http://{sink(site, notify=calls.release)}/"}}
     settings = json.loads(pathlib.Path(site.leader.directory, "settings.json").read_text())
     configure(site.leader, **settings, watches=[watch] * 1024)
     site.call("PUT", "/v1/agent/reload")
-    site.await_metric("konsul_blocking_queries", 1024)
     site.hold(get("/v1/agent/monitor?loglevel=trace") for _ in range(16))
 
     def change() -> None:
         for n in range(3):
             site.call("PUT", "/v1/kv/w?ns=first", b"%d" % n)
-            time.sleep(1)
+            if not all(calls.acquire(timeout=10) for _ in range(1024)):
+                raise Failed("a watch did not call its handler")
     return change
 
 

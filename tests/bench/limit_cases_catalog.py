@@ -33,7 +33,7 @@ def large_node(site: Site) -> Load:
       "tags; an instance with those tags and 1,024 checks")
 def large_rows(site: Site) -> Load:
     def register(node: int, name: str, checks: range, size: int, version: str = "a") -> Request:
-        service = {"Service": name, "Tags": [f"{version}{node:03}{n:012}" for n in range(860)],
+        service = {"Service": name, "Tags": [f"{version}{node:03}{n:012}" for n in range(1024)],
                    "Meta": {f"{n:k>128}": "x" * 512 for n in range(64)},
                    "Ports": [{"Name": f"{n:p>63}", "Port": 1 + n, "Default": n == 0} for n in range(128)]}
         return put("/v1/catalog/register?ns=first", dataset.node(node) | {"Service": service, "Checks": [
@@ -96,19 +96,20 @@ def health_history(site: Site) -> Load:
 @case("32 MiB of timeline revisions; a timeline of 64 services, 256 prefixes and 200,000 keys")
 def revisions(site: Site) -> Load:
     site.transact(dataset.nodes(64))
-    meta = {"depends-on": ",".join(f"s{n}" for n in range(64)), "padding": "x" * 512}
+    # A name with a capital letter has six default prefixes.
+    meta = {"depends-on": ",".join(f"S{n}" for n in range(64)), "padding": "x" * 512}
     for turn in range(500):
-        site.call("PUT", "/v1/txn", [instance(n, f"s{n}", Port=1 + turn, Meta=meta) for n in range(64)])
+        site.call("PUT", "/v1/txn", [instance(n, f"S{n}", Port=1 + turn, Meta=meta) for n in range(64)])
     site.transact(json.dumps({"KV": {"Verb": "set", "Key": f"config/s{n % 64}/{n}"}}) for n in range(200_000))
-    return [get("/v1/timeline/s0"), put("/v1/txn", [instance(0, "s0", Meta=meta)])]
+    return [get("/v1/timeline/S0"), put("/v1/txn", [instance(0, "S0", Meta=meta)])]
 
 
-@case("100 prepared query templates of 64 KiB, with a `Regexp` of 16 groups, on 1,000 instances")
+@case("100 prepared query templates of 63 KiB, with a `Regexp` of 16 groups, on 1,000 instances")
 def queries(site: Site) -> Load:
     site.transact(dataset.nodes(1000))
     site.transact(dataset.instances((n, "web") for n in range(1000)), "first")
     template = {"Type": "name_prefix_match", "Regexp": "^" + "(.*)" * 15 + "(x{0,150})$"}
-    service = {"Service": "web", "Tags": [f"!${{match(16)}}{n:04}" for n in range(3200)]}
+    service = {"Service": "web", "Tags": [f"!${{match(16)}}{n:04}" for n in range(3400)]}
     query = {"Template": template, "Service": service}
     site.send(Request("POST", "/v1/query?ns=first", query | {"Name": f"q{n}-"}) for n in range(100))
     return [get("/v1/query?ns=first"),

@@ -23,7 +23,7 @@ def defaults(protocol: str) -> Request:
 @case("100,000 config entries, and a change of the defaults that they depend on")
 def all_entries(site: Site) -> Load:
     site.send([defaults("http")])
-    site.send(put("/v1/config", entry("service-resolver", f"s{n}")) for n in range(99_999))
+    site.send_many(put("/v1/config", entry("service-resolver", f"s{n}")) for n in range(99_999))
     site.await_metric("konsul_config_entries", 100_000)
     return [defaults("http2"), get("/v1/config/service-resolver"), defaults("http")]
 

@@ -55,11 +55,11 @@ def schema_count(site: Site) -> Load:
     return [*transactions, get("/v1/schemas?ns=first"), write(1, 1399), write(1, 1400)]
 
 
-@case("64 streams with 64 prefixes resume 200,000 changes back, and 64 read their initial state")
+@case("64 streams with 64 prefixes resume 175,000 changes (about 32 MiB) back; 64 read their initial state")
 def stream_history(site: Site) -> Load:
     site.call("PUT", "/v1/kv/mark", b"x")
     index = site.call("GET", "/v1/kv/mark")[0]["ModifyIndex"]
-    add_keys(site, "k", 199_000, 1)
+    add_keys(site, "k", 175_000, 1)
     target = "/v1/stream?" + "&".join(f"prefix=k{n}" for n in range(100, 164))
 
     def resume() -> None:

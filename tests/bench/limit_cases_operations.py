@@ -41,9 +41,9 @@ def remediation(site: Site) -> Load:
         if n < 240:
             site.call("PUT", f"/v1/remediation/cancel/{run['ID']}?ns=first")
     site.expect("/v1/remediation/runs?ns=first", 256)
+    site.call("PUT", "/v1/alert/rule/r?ns=first", RULE)
     site.send(put(f"/v1/remediation/policy/p{n}?ns=first", {"Service": "s*", "Rule": "r", "Steps": steps})
               for n in range(256))
-    site.call("PUT", "/v1/alert/rule/r?ns=first", RULE)
     return [get("/v1/remediation/runs?ns=first"), get("/v1/remediation/policies?ns=first")]
 
 

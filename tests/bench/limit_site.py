@@ -14,7 +14,7 @@ from typing import Any
 import dataset
 from deployment import HTTP_PORT, Client, Datacenter, Failed, Server, wait_until
 
-WRITERS, RETRIES_MAX, TXN_OPERATIONS = 8, 20, 128
+WRITERS, BULK_WRITERS, RETRIES_MAX, TXN_OPERATIONS, TIMEOUT = 8, 128, 20, 128, 120
 
 
 @dataclasses.dataclass
@@ -32,7 +32,8 @@ class Request:
 
     def head(self) -> bytes:
         token = f"X-Consul-Token: {self.token}\r\n" if self.token else ""
-        return f"{self.method} {self.target} HTTP/1.1\r\nHost: localhost\r\n{token}\r\n".encode()
+        length = f"Content-Length: {len(self.body)}\r\n" if self.body else ""
+        return f"{self.method} {self.target} HTTP/1.1\r\nHost: localhost\r\n{token}{length}\r\n".encode()
 
     def send(self, client: Client) -> bytes:
         """Anything but success ends the case, because a refusal would be cheap."""
@@ -58,7 +59,9 @@ class Site:
 
     def client(self) -> contextlib.closing[Client]:
         with self.datacenter.client(self.leader) as admin:
-            return contextlib.closing(Client(admin.host, None, admin.token))
+            client = Client(admin.host, None, admin.token)
+        client.timeout = TIMEOUT
+        return contextlib.closing(client)
 
     def call(self, method: str, target: str, body: Any = None) -> Any:
         with self.client() as client:
@@ -79,6 +82,25 @@ class Site:
 
         with concurrent.futures.ThreadPoolExecutor(WRITERS) as pool:
             list(pool.map(write, range(WRITERS)))
+
+    def send_many(self, requests: Iterable[Request]) -> None:
+        """A faster `send` for requests with small responses. It ignores their `accept` and `headers`."""
+        with self.client() as client, contextlib.ExitStack() as stack:
+            links = [stack.enter_context(socket.create_connection((self.leader.host, HTTP_PORT), TIMEOUT))
+                     for _ in range(BULK_WRITERS)]
+            readers = [stack.enter_context(link.makefile("rb")) for link in links]
+            for batch in itertools.batched(requests, BULK_WRITERS, strict=False):
+                for link, request in zip(links, batch, strict=False):
+                    request.token = request.token or client.token
+                    link.sendall(request.head() + (request.body or b""))
+                for reader, request in zip(readers, batch, strict=False):
+                    status, length = reader.readline(), 0
+                    while line := reader.readline().strip():
+                        if line.startswith(b"Content-Length:"):
+                            length = int(line.split()[1])
+                    reader.read(length)
+                    if not status.startswith(b"HTTP/1.1 200"):
+                        request.send(client)
 
     def transact(self, operations: Iterator[str], space: str = "default") -> None:
         batches = iter(lambda: ",".join(itertools.islice(operations, TXN_OPERATIONS)), "")
