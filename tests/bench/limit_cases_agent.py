@@ -67,10 +67,12 @@ def external_checks(site: Site) -> Load:
 @case("1,024 watches of one key, with HTTP handlers; 16 log monitors")
 def watches(site: Site) -> Load:
     calls = threading.Semaphore(0)
-    watch = {"type": "key", "key": "w", "namespace": "first", "handler_type": "http",
-             "http_handler_config": {"path": f"http://{sink(site, notify=calls.release)}/"}}
+    address = sink(site, notify=calls.release)
+    # An agent runs equal definitions only once, so the paths differ.
+    definitions = [{"type": "key", "key": "w", "namespace": "first", "handler_type": "http",
+                    "http_handler_config": {"path": f"http://{address}/{n}"}} for n in range(1024)]
     settings = json.loads(pathlib.Path(site.leader.directory, "settings.json").read_text())
-    configure(site.leader, **settings, watches=[watch] * 1024)
+    configure(site.leader, **settings, watches=definitions)
     site.call("PUT", "/v1/agent/reload")
     site.hold(get("/v1/agent/monitor?loglevel=trace") for _ in range(16))
 
