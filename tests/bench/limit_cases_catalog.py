@@ -109,7 +109,7 @@ def queries(site: Site) -> Load:
     site.transact(dataset.nodes(1000))
     site.transact(dataset.instances((n, "web") for n in range(1000)), "first")
     template = {"Type": "name_prefix_match", "Regexp": "^" + "(.*)" * 15 + "(x{0,150})$"}
-    service = {"Service": "web", "Tags": [f"!${{match(16)}}{n:04}" for n in range(3400)]}
+    service = {"Service": "web", "Tags": [f"!${{match(16)}}{n:04}" for n in range(3200)]}
     query = {"Template": template, "Service": service}
     site.send(Request("POST", "/v1/query?ns=first", query | {"Name": f"q{n}-"}) for n in range(100))
     return [get("/v1/query?ns=first"),
