@@ -182,6 +182,9 @@ Answer Delete(Call& call) {
   if constexpr (std::is_same_v<Record, Policy>) {
     if (object) KONSUL_RETURN_IF_ERROR(RefuseIfFromFile(call, *object));
   }
+  if constexpr (std::is_same_v<Record, AuthMethod>) {
+    if (object) KONSUL_RETURN_IF_ERROR(ShrinkMethod(call.node, key));
+  }
   KONSUL_RETURN_IF_ERROR(api::ExecuteAsServer(call.node, Remove{Record::kTable, {key}}).status());
   return api::BoolReply(call.request, true);
 }

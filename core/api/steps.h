@@ -14,6 +14,8 @@
 
 namespace konsul::api {
 
+inline constexpr Duration kPauseBetweenSteps = 5ms;
+
 // Whether the namespace of `node` is gone, or has a successor. Never suspends.
 inline bool IsDeleted(Node& node) {
   if (node.scope == 0) return false;
@@ -26,14 +28,13 @@ inline bool IsDeleted(Node& node) {
 // are those of ExecuteAsServer.
 template <typename Command>
 absl::StatusOr<size_t> ExecuteInSteps(Node& node, Command step, size_t steps_max) {
-  constexpr Duration kPauseForOthers = 5ms;
   for (size_t steps = 0; steps < steps_max; ++steps) {
     step.asked = Duration(node.env.clock.WallNow().ns);
     const state::OutcomeOr outcome = ExecuteAsServer(node, step);
     if (IsDeleted(node)) return steps;
     KONSUL_RETURN_IF_ERROR(outcome.status());
     if (!outcome->success) return steps;
-    KONSUL_RETURN_IF_ERROR(node.env.Sleep(kPauseForOthers));
+    KONSUL_RETURN_IF_ERROR(node.env.Sleep(kPauseBetweenSteps));
   }
   return steps_max;
 }
