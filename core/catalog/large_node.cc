@@ -30,27 +30,25 @@ size_t RowsUnder(const state::ReadTxn& tables, Table table, absl::string_view pr
   return rows;
 }
 
-// The number of services by the ID of their namespace. Empty unless the node is large.
-absl::StatusOr<std::map<uint64_t, size_t>> ServicesOfLargeNode(api::Node& root,
-                                                               const std::string& node) {
+}  // namespace
+
+absl::StatusOr<NodeSize> SizeOfNode(api::Node& root, const std::string& node) {
+  NodeSize size;
+  const bool has_steps = state::LevelOf(*root.store.Read()) >= RemoveServices::kLevel;
+  if (!has_steps || !state::ValidateNodeName(node).ok()) return size;
   const api::FrozenTables tables(root.long_reads, root.store);
   const std::string prefix = state::NodePrefix(node);
-  std::map<uint64_t, size_t> services;
-  size_t rows = 0;
   const auto count = [&](uint64_t scope, const state::ReadTxn& seen) {
-    const size_t here = RowsUnder(seen, Table::kServices, prefix);
-    if (here > 0) services[scope] = here;
-    rows += here + RowsUnder(seen, Table::kChecks, prefix);
+    const size_t services = RowsUnder(seen, Table::kServices, prefix);
+    if (services > 0) size.services[scope] = services;
+    size.rows += services + RowsUnder(seen, Table::kChecks, prefix);
   };
   count(0, tables);
   for (const uint64_t scope : AttachedScopes(tables, node))
     count(scope, state::ScopedTables(tables, scope));
   KONSUL_RETURN_IF_ERROR(tables.status());
-  if (rows <= kNodeRowsMax) services.clear();
-  return services;
+  return size;
 }
-
-}  // namespace
 
 state::OutcomeOr Apply(state::Effects& effects, const RemoveServices& remove) {
   if (!state::ValidateNodeName(remove.node).ok()) return state::Outcome::No();
@@ -81,11 +79,11 @@ std::vector<uint64_t> AttachedScopes(const state::ReadTxn& root, absl::string_vi
 }
 
 absl::Status ShrinkNode(api::Node& root, const std::string& node) {
-  const bool has_steps = state::LevelOf(*root.store.Read()) >= RemoveServices::kLevel;
-  if (!has_steps || !state::ValidateNodeName(node).ok()) return absl::OkStatus();
-  KONSUL_ASSIGN_OR_RETURN(const auto services, ServicesOfLargeNode(root, node));
-  if (services.empty()) return absl::OkStatus();
-  std::vector<std::string> names = root.namespaces->Names();
+  KONSUL_ASSIGN_OR_RETURN(const NodeSize size, SizeOfNode(root, node));
+  if (size.rows <= kNodeRowsMax) return absl::OkStatus();
+  const std::map<uint64_t, size_t>& services = size.services;
+  std::vector<std::string> names;
+  if (root.namespaces != nullptr) names = root.namespaces->Names();
   names.emplace_back(api::kDefaultNamespace);
   for (const std::string& name : names) {
     const std::shared_ptr<api::Node> space = api::FindNamespace(root, name);

@@ -5,10 +5,12 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "core/api/node.h"
 #include "core/record/field.h"
@@ -21,6 +23,8 @@ namespace konsul::catalog {
 
 // Services and checks together: of a node that one command removes, and of one step.
 inline constexpr size_t kNodeRowsMax = 2048, kNodeStepRows = 256;
+// The same of all nodes that a transaction deletes. It gets more, because it cannot be divided.
+inline constexpr size_t kTxnNodeRowsMax = 32'768;
 
 // Removes the first services of a node in one namespace. No success once the node has none there.
 struct RemoveServices {
@@ -42,6 +46,13 @@ state::OutcomeOr Apply(state::Effects& effects, const RemoveServices& remove);
 
 // The IDs of the namespaces that use a node, without the default one. `root` is outside of them.
 std::vector<uint64_t> AttachedScopes(const state::ReadTxn& root, absl::string_view node);
+
+struct NodeSize {
+  size_t rows = 0;                      // services and checks, in all namespaces
+  std::map<uint64_t, size_t> services;  // by the ID of each namespace that has any
+};
+// Empty while the servers cannot remove a node in steps. Suspends, and fails, as FrozenTables does.
+absl::StatusOr<NodeSize> SizeOfNode(api::Node& root, const std::string& node);
 
 // Removes the services of a large node in all namespaces, and does nothing for a small one. The
 // caller has authorized the node's removal. Suspends; the errors are those of api::ExecuteBytes.

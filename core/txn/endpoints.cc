@@ -14,6 +14,7 @@
 #include "core/api/reply.h"
 #include "core/api/segments.h"
 #include "core/base/status.h"
+#include "core/catalog/large_node.h"
 #include "core/http/reply_memory.h"
 #include "core/idempotency/execute.h"
 #include "core/kv/feature.h"
@@ -73,6 +74,23 @@ absl::Status CheckLimits(const Call& call, const Txn& txn) {
     return absl::OutOfRangeError(absl::StrCat("Value for key \"", absl::Utf8SafeCEscape(kv->key),
                                               "\" is too large (", kv->value.size(), " > ", max,
                                               " bytes)"));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status CheckDeletedNodes(api::Node& node, const Txn& txn) {
+  using catalog::Verb;
+  size_t rows = 0;
+  for (const Op& op : txn.ops) {
+    const auto* of = std::get_if<catalog::NodeOp>(&op);
+    if (of == nullptr || (of->verb != Verb::kDelete && of->verb != Verb::kDeleteCas)) continue;
+    KONSUL_ASSIGN_OR_RETURN(const auto size, catalog::SizeOfNode(node.root, of->row.name));
+    rows += size.rows;
+    if (rows <= catalog::kTxnNodeRowsMax) continue;
+    return absl::OutOfRangeError(
+        absl::StrCat("Transaction deletes nodes with more than ", catalog::kTxnNodeRowsMax,
+                     " services and checks, which would delay all other requests. Remove node \"",
+                     absl::Utf8SafeCEscape(of->row.name), "\" with PUT /v1/catalog/deregister"));
   }
   return absl::OkStatus();
 }
@@ -169,6 +187,7 @@ absl::StatusOr<Outcome> RunTxn(Call& call, Txn& txn, idempotency::Write& write) 
       KONSUL_ASSIGN_OR_RETURN(Outcome visible, ReadInSegment(call, txn));
       if (!visible.success) return visible;
     }
+    KONSUL_RETURN_IF_ERROR(CheckDeletedNodes(call.node, txn));
     KONSUL_ASSIGN_OR_RETURN(const size_t bytes, CheckResults(call.node, txn));
     KONSUL_RETURN_IF_ERROR(call.node.replies.Check(bytes));
     // Once it is done its client must be told, so there has to be room.

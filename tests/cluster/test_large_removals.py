@@ -1,4 +1,4 @@
-"""Large nodes and namespaces are removed in steps, between which other teams' writes are applied."""
+"""Large nodes, auth methods and namespaces are removed in steps, so that other writes need not wait."""
 
 import concurrent.futures
 import itertools
@@ -6,6 +6,7 @@ import unittest
 
 from federated import DR, FederationTest, acls
 from harness import wait_until
+from test_acl_login import Key
 
 STEP_ROWS, KEYS = 256, 16_512
 
@@ -54,10 +55,53 @@ class Nodes(FederationTest):
         self.assertGreater(last_index(admin) - before, 3 * 4)
         self.assert_only_the_other_node_remains(admin)
 
+    def test_a_transaction_cannot_delete_nodes_with_too_many_services_and_checks(self):
+        admin = self.datacenter("dc1")
+        for node in ("a", "b"):
+            for service in range(16):
+                checks = [{"Name": f"{service}-{n}", "ServiceID": f"s{service}"} for n in range(1023)]
+                admin.register(node, "192.0.2.1", f"s{service}", Checks=checks)
+        admin.register("b", "192.0.2.1", "extra")
+        deletions = [{"Node": {"Verb": "delete", "Node": {"Node": node}}} for node in ("a", "b")]
+        self.assert_fails(admin.request("PUT", "/v1/txn", deletions), 413, 'Remove node "b" with')
+        self.assertEqual(len(admin.get("/v1/catalog/service/s0")), 2)
+        admin.put("/v1/catalog/deregister", {"Node": "b", "ServiceID": "extra"})
+        admin.put("/v1/txn", deletions)
+        self.assertEqual(admin.get("/v1/catalog/service/s0"), [])
+
     def test_beside_older_servers_one_command_removes_it(self):
         admin = self.crowded(feature_level_max=9)
         admin.put("/v1/catalog/deregister", {"Node": "large"})
         self.assert_only_the_other_node_remains(admin)
+
+
+class AuthMethods(FederationTest):
+    def test_tokens_go_in_steps_unless_the_deletion_is_refused(self):
+        one, two = self.federation(**acls())
+        one.put(DR, {"Standby": "dc2"})
+        two.wait_for_stream("dr")
+        key = Key(self.directory, "key", "EC")
+        one.policy("", "p")
+        for name in ("large", "large2"):
+            one.put("/v1/acl/auth-method", {"Name": name, "Type": "jwt", "Config": {
+                "JWTValidationPubKeys": [key.public], "JWTSupportedAlgs": ["ES256"],
+                "BoundAudiences": ["konsul"]}})
+            one.put("/v1/acl/binding-rule", {"AuthMethod": name, "BindType": "policy", "BindName": "p"})
+        jwt = key.sign()
+        for name in ["large"] * (8 * STEP_ROWS + 1) + ["large2"]:
+            one.call("POST", "/v1/acl/login", {"AuthMethod": name, "BearerToken": jwt})
+
+        def count_tokens():
+            return [len(one.get(f"/v1/acl/tokens?authmethod={name}")) for name in ("large", "large2")]
+        two.put(f"{DR}/promote")
+        one.wait_for_role("standby")
+        self.assert_fails(one.request("DELETE", "/v1/acl/auth-method/large"), 500, "read-only")
+        self.assertEqual(count_tokens(), [8 * STEP_ROWS + 1, 1])
+        one.put(f"{DR}/promote")
+        before = last_index(one)
+        one.call("DELETE", "/v1/acl/auth-method/large")
+        self.assertEqual(count_tokens(), [0, 1])
+        self.assertGreater(last_index(one) - before, 10)
 
 
 class Namespaces(FederationTest):

@@ -23,9 +23,9 @@ using state::Table;
 std::shared_ptr<api::Node> FindLarge(api::Node& root, absl::string_view name) {
   if (root.replication == nullptr || !root.replication->IsDrPrimary()) return nullptr;
   if (state::LevelOf(*root.store.Read()) < DeleteKeys::kLevel) return nullptr;
-  const std::shared_ptr<api::Node> space = root.namespaces->Find(name);
-  const bool is_large = space != nullptr && space->store.CountRows(Table::kKv) > kv::kTreeRowsMax;
-  return is_large ? space : nullptr;
+  const std::shared_ptr<api::Node> space = api::FindNamespace(root, name);
+  if (space == nullptr || space->scope == 0) return nullptr;
+  return space->store.CountRows(Table::kKv) > kv::kTreeRowsMax ? space : nullptr;
 }
 
 absl::Status DeleteAllKeys(api::Node& space) {
