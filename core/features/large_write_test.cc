@@ -136,6 +136,22 @@ TEST(LargeWrite, ARecordedOrLockedTreeIsRefusedUntilPartsOfItAreDeleted) {
   }
 }
 
+TEST(LargeWrite, LargeValuesOfARecordedTreeCountAsSeveralKeys) {
+  constexpr size_t kKeys = kv::kTreeRowsMax / kv::kTreePartKeys;
+  const std::string value(kv::kTreePartKeys * kv::kTreeKeyBytes, 'v');
+  World world;
+  world.Apply(history::SetRule{.prefix = "t/", .max_bytes = 1024});
+  for (const char* prefix : {"t/", "unrecorded/"}) {
+    for (size_t i = 0; i < kKeys; ++i) world.Apply(kv::Put{absl::StrCat(prefix, i), value});
+  }
+  EXPECT_EQ(world.Say(kv::Delete{"unrecorded/", true}), "ok");
+  const kv::Delete whole = {"t/", true}, part = {.key = "t/", .recurse = true, .part = true};
+  EXPECT_THAT(world.Say(whole), HasSubstr("for each KiB"));
+  EXPECT_EQ(world.Say(part), "ok");
+  EXPECT_EQ(world.Rows(Table::kKv), kKeys - 1);
+  EXPECT_EQ(world.Say(whole), "ok");
+}
+
 TEST(LargeWrite, AStepRemovesABoundedNumberOfANodesServicesAndChecks) {
   World world;
   catalog::Register reg = {.node = {.name = "n"}};

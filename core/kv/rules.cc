@@ -79,6 +79,19 @@ absl::Status DeleteLocks(Effects& effects, absl::string_view prefix) {
   }
 }
 
+// How many keys a row counts as. History copies the values that it records.
+size_t WeightOf(absl::string_view row) { return 1 + row.size() / kTreeKeyBytes; }
+
+bool OverlapsHistory(const state::ReadTxn& txn, absl::string_view prefix) {
+  bool overlaps = false;
+  txn.Scan(Table::kKvHistoryRules, "", [&](absl::string_view rule, absl::string_view) {
+    rule.remove_suffix(1);  // the zero byte after its prefix
+    overlaps = absl::StartsWith(prefix, rule) || absl::StartsWith(rule, prefix);
+    return !overlaps;
+  });
+  return overlaps;
+}
+
 // Whether deleting the tree would change more than `most` rows one by one: its keys, or only its
 // locks if it is deleted as a range.
 bool IsTooLarge(const state::ReadTxn& txn, absl::string_view prefix, bool is_range, size_t most) {
@@ -90,7 +103,11 @@ bool IsTooLarge(const state::ReadTxn& txn, absl::string_view prefix, bool is_ran
       return rows <= most;
     });
   } else {
-    txn.ScanPrefix(Table::kKv, prefix, [&](auto, auto) { return ++rows <= most; });
+    const bool copies_values = OverlapsHistory(txn, prefix);
+    txn.ScanPrefix(Table::kKv, prefix, [&](absl::string_view, absl::string_view row) {
+      rows += copies_values ? WeightOf(row) : 1;
+      return rows <= most;
+    });
   }
   return rows > most;
 }
@@ -99,13 +116,7 @@ OutcomeOr DeletePart(Effects& effects, absl::string_view prefix) {
   KONSUL_ASSIGN_OR_RETURN(const bool is_range,
                           effects.tombstones().IsRange(effects.read(), prefix, 0));
   if (!IsTooLarge(effects.read(), prefix, is_range, kTreeRowsMax)) return Outcome::No();
-  std::vector<std::string> keys;  // a scan does not survive a write
-  effects.read().ScanPrefix(Table::kKv, prefix, [&](absl::string_view key, absl::string_view) {
-    keys.emplace_back(key);
-    return keys.size() < kTreePartKeys;
-  });
-  for (const std::string& key : keys) KONSUL_RETURN_IF_ERROR(Apply(effects, Delete{key}).status());
-  return Outcome::Done();
+  return DeleteFirstKeys(effects, prefix);
 }
 
 // First what says who holds them, then the keys, then their tombstones: the digest knows the order.
@@ -123,6 +134,7 @@ OutcomeOr DeleteTree(Effects& effects, absl::string_view prefix, size_t rows_max
     return Outcome::Refused(
         absl::StrCat("one write can delete at most ", rows_max,
                      " keys that are locked or that history, replication or an edge node records. "
+                     "With history, a key counts once more for each KiB. "
                      "DELETE /v1/kv/PREFIX?recurse deletes a larger tree in steps"));
   }
   const auto release = [&](const std::string& held) {
@@ -226,6 +238,18 @@ OutcomeOr Apply(Effects& effects, const Put& put) {
   entry.modify_index = effects.index().value;
   KONSUL_RETURN_IF_ERROR(Store(effects, put.key, existing.has_value(), entry));
   return Outcome::Done();
+}
+
+OutcomeOr DeleteFirstKeys(Effects& effects, absl::string_view prefix) {
+  std::vector<std::string> keys;  // a scan does not survive a write
+  size_t weight = 0;
+  effects.read().ScanPrefix(Table::kKv, prefix, [&](absl::string_view key, absl::string_view row) {
+    keys.emplace_back(key);
+    weight += WeightOf(row);
+    return weight < kTreePartKeys;
+  });
+  for (const std::string& key : keys) KONSUL_RETURN_IF_ERROR(Apply(effects, Delete{key}).status());
+  return keys.empty() ? Outcome::No() : Outcome::Done();
 }
 
 state::WrittenRows Delete::ListWrites() const {

@@ -25,6 +25,11 @@ std::string InvalidSession(absl::string_view id);
 // The recorded or locked keys that one command deletes with trees, while other writes wait. A
 // transaction gets more, because it cannot be divided into parts.
 inline constexpr size_t kTreeRowsMax = 16'384, kTxnTreeRowsMax = 131'072, kTreePartKeys = 256;
+// With history, and in a part, a key counts once more for each time that it has this size.
+inline constexpr size_t kTreeKeyBytes = 1024;
+
+// Deletes one part of a tree, whatever its size. No success if the tree is empty.
+state::OutcomeOr DeleteFirstKeys(state::Effects& effects, absl::string_view prefix);
 
 state::OutcomeOr Apply(state::Effects& effects, const Put& put);
 state::OutcomeOr Apply(state::Effects& effects, const Delete& del);

@@ -2,8 +2,6 @@
 
 #include <cstddef>
 #include <memory>
-#include <string>
-#include <vector>
 
 #include "core/api/execute.h"
 #include "core/api/federation.h"
@@ -29,21 +27,14 @@ std::shared_ptr<api::Node> FindLarge(api::Node& root, absl::string_view name) {
 }
 
 absl::Status DeleteAllKeys(api::Node& space) {
-  const size_t steps = space.store.CountRows(Table::kKv) / kv::kTreePartKeys + 1;
+  const size_t steps = space.store.CountRows(Table::kKv);
   return api::ExecuteInSteps(space, DeleteKeys(), steps).status();
 }
 
 }  // namespace
 
 state::OutcomeOr Apply(state::Effects& effects, const DeleteKeys&) {
-  std::vector<std::string> keys;  // a scan does not survive a write
-  effects.read().Scan(Table::kKv, "", [&](absl::string_view key, absl::string_view) {
-    keys.emplace_back(key);
-    return keys.size() < kv::kTreePartKeys;
-  });
-  for (const std::string& key : keys)
-    KONSUL_RETURN_IF_ERROR(kv::Apply(effects, kv::Delete{key}).status());
-  return keys.empty() ? Outcome::No() : Outcome::Done();
+  return kv::DeleteFirstKeys(effects, "");
 }
 
 absl::Status ShrinkNamespace(api::Node& root, absl::string_view name, absl::string_view row) {
