@@ -203,6 +203,22 @@ TEST_F(ExpirerTest, NorIsATimeWithoutALeader) {
   EXPECT_FALSE(Lives('1'));
 }
 
+TEST_F(ExpirerTest, ALargeWriteUsesUpNoTtlButABacklogDoes) {
+  Start();
+  Create('1', 10);
+  leader_state_.applied = Index(1);
+  leader_state_.commit = Index(1000);
+  Pass(60s);
+  for (int i = 0; i < 45; ++i) {
+    leader_state_.applied = leader_state_.applied + 1;
+    Pass(200ms);
+  }
+  EXPECT_TRUE(Lives('1'));
+  leader_state_.applied = leader_state_.commit;
+  Pass(1500ms);
+  EXPECT_FALSE(Lives('1'));
+}
+
 TEST_F(ExpirerTest, WhatCouldNotBeProposedIsProposedAgain) {
   Start();
   Create('1', 10);

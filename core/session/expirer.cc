@@ -19,7 +19,7 @@ using state::Table;
 
 // In one command; the rest follows with the next.
 constexpr size_t kAtOnce = 512;
-constexpr Duration kProposalTimeout = 5s;
+constexpr Duration kProposalTimeout = 5s, kBlockingWrite = 500ms;
 constexpr Table kFollowed[] = {Table::kRenewals, Table::kLockDelays};
 // Clients written for Consul turn the lock delay off with this value, since 0 may mean the default.
 constexpr Duration kNominalLockDelay = 1ms;
@@ -112,10 +112,18 @@ void Expirer::Delayed(absl::string_view key, Duration at) {
   lock_delays_.Add(key, (*delay)->since, After(at, length));
 }
 
+bool Expirer::IsBlockedByWrite(const LeaderState& state) {
+  const Instant now = world_.clock.Now();
+  if (state.applied != applied_ || state.applied >= state.commit) unblocked_ = now;
+  applied_ = state.applied;
+  return now - unblocked_ > kBlockingWrite;
+}
+
 void Expirer::Run() {
   while (TakeChanges().ok() && Sleep().ok()) {
     const LeaderState leader_state = leader_state_();
-    clock_.Tick(world_.clock.Now(), leader_state.leader_known);
+    const bool is_blocked = IsBlockedByWrite(leader_state);
+    clock_.Tick(world_.clock.Now(), leader_state.leader_known && !is_blocked);
     if (mutation::On(Mutation::kTtlBeginsAtElection) && !leader_state.is_leader) Load();
     // What was renewed meanwhile is not due.
     if (leader_state.is_leader && TakeChanges().ok()) ProposeExpired();

@@ -20,6 +20,7 @@
 #include <vector>
 
 #include "absl/strings/string_view.h"
+#include "core/base/ids.h"
 #include "core/base/log.h"
 #include "core/env/clock.h"
 #include "core/fiber/scheduler.h"
@@ -37,6 +38,7 @@ class Expirer {
   struct LeaderState {
     bool is_leader = false;
     bool leader_known = false;
+    Index applied = {}, commit = {};
   };
 
   // All outlive it, and nobody else follows the tables of renewals and lock delays. `leader_state`
@@ -73,6 +75,8 @@ class Expirer {
   // Suspends until something has changed or may be due, and the clock has to be told of the time.
   absl::Status Sleep();
   void ProposeExpired();
+  // Whether one write has kept all others waiting, and so renewals. To be called at each tick.
+  bool IsBlockedByWrite(const LeaderState& state);
 
   const World world_;
   server::Consensus& consensus_;
@@ -80,6 +84,8 @@ class Expirer {
   const std::function<LeaderState()> leader_state_;
   const uint32_t drift_max_ppm_;
   RenewalClock clock_;
+  Index applied_;
+  Instant unblocked_;  // when `applied_` last advanced, or had nothing to wait for
   ExpiryQueue sessions_;
   ExpiryQueue lock_delays_;
   std::deque<Changes> changes_;  // that are not looked at yet

@@ -12,7 +12,9 @@ void RunExpirer(const api::TaskContext& context) {
     const server::ServerStats stats = context.server.Stats();
     return {.is_leader = stats.role == raft::Role::kLeader,
             .leader_known =
-                stats.leader != NodeId() && stats.last_contact < context.raft.election_timeout};
+                stats.leader != NodeId() && stats.last_contact < context.raft.election_timeout,
+            .applied = stats.applied,
+            .commit = stats.commit};
   };
   const env::Env& env = context.node.env;
   Expirer expirer({env.clock, env.scheduler, env.logger}, context.node.consensus,
