@@ -264,6 +264,24 @@ TEST(Federation, ForcedFailoverListsExactlyTheLostWritesAndReleasesLocks) {
   EXPECT_EQ(a.Rows(Table::kJournal), 0u);
 }
 
+TEST(Federation, OneNamespacesLostWritesDoNotEvictThoseOfAnother) {
+  Site a({.self = "a", .dr = kPair});
+  a.Say(namespaces::Store{{.name = "team", .id = 7}});
+  for (const char* key : {"first", "second"})
+    EXPECT_EQ(a.Say(namespaces::Scoped{"team", 7, state::EncodeCommand(kv::Put{key, "v"})}), "ok");
+  const std::string value(512 << 10, 'v');
+  for (size_t i = 0; i <= kConflictBytesMax / value.size(); ++i)
+    a.Say(kv::Put{absl::StrCat(i), value});
+  Role next = kPair.HandedTo("b");
+  next.pending = false;
+  next.forced = true;
+  a.SetDr(next);
+  std::vector<std::string> listed = a.Conflicts();
+  EXPECT_LT(listed.size(), 2 + kConflictBytesMax / value.size());
+  std::erase_if(listed, [&](const std::string& each) { return each.size() > value.size(); });
+  EXPECT_THAT(listed, ::testing::IsSupersetOf({"lost first=v", "lost second=v"}));
+}
+
 TEST(Federation, ConflictListIsBounded) {
   Site a({.self = "a", .dr = kPair});
   const std::string value(512 << 10, 'v');

@@ -1,6 +1,8 @@
 #include "core/federation/journal.h"
 
 #include <algorithm>
+#include <map>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/match.h"
@@ -118,6 +120,25 @@ std::vector<std::string> RowsBesideRanges(const state::ReadTxn& txn, absl::strin
       rows.emplace_back(row);
     return true;
   });
+  return rows;
+}
+
+// The list of conflicts evicts its oldest entries. In this order, a namespace loses entries only
+// while it has more than the others. The rows of one namespace keep their order.
+std::vector<std::string> InFairOrder(const state::ReadTxn& txn, std::vector<std::string> rows) {
+  std::map<uint64_t, uint64_t> used;  // by the later rows of each namespace
+  std::multimap<uint64_t, std::string> by_use;
+  for (; !rows.empty(); rows.pop_back()) {
+    const auto table = static_cast<Table>(rows.back().front());
+    const absl::string_view key = absl::string_view(rows.back()).substr(1);
+    const auto scoped = table == Table::kScoped ? state::ScopedKey::Parse(key) : std::nullopt;
+    uint64_t& use = used[scoped ? scoped->scope : 0];
+    use += std::max<uint64_t>(kConflictBytesMax / kConflictsMax,
+                              txn.Get(table, key).value_or("").size());
+    by_use.emplace(use, std::move(rows.back()));
+  }
+  for (auto& [use, row] : by_use) rows.push_back(std::move(row));
+  std::ranges::reverse(rows);
   return rows;
 }
 
@@ -252,7 +273,8 @@ absl::Status Purge(Effects& effects, absl::string_view stream, uint64_t kept,
     KONSUL_RETURN_IF_ERROR(Forget(effects, kChanges, stream, UINT64_MAX, unused, visit_later));
     return effects.Delete(kJournal, HeadKey(stream));
   }
-  for (const std::string& row : RowsBesideRanges(effects.read(), stream, ranges, kept)) {
+  std::vector<std::string> rows = RowsBesideRanges(effects.read(), stream, ranges, kept);
+  for (const std::string& row : InFairOrder(effects.read(), std::move(rows))) {
     KONSUL_ASSIGN_OR_RETURN(const Mark mark, MarkOf(effects.read(), row, ""));
     KONSUL_RETURN_IF_ERROR(visit_later(row, mark));
     KONSUL_RETURN_IF_ERROR(effects.Delete(kJournal, MarkKey(row)));
