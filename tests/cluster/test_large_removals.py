@@ -134,6 +134,18 @@ class Namespaces(FederationTest):
         self.assertLessEqual(counts, {KEYS, 403, 400})
         self.assert_deleted_in_steps(one, two, before)
 
+    def test_the_leader_finishes_an_interrupted_deletion(self):
+        one, two = self.pair(*self.federation())
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            deleting = pool.submit(one.ctl, "namespace", "delete", "large")
+            while one.status("GET", "/v1/kv/k?ns=large") == 200:
+                self.assertFalse(deleting.done())
+            one.kill()
+        self.assertNotEqual(deleting.result().returncode, 0)
+        one.start()
+        for each in (one, two):
+            wait_until("the deletion", lambda each=each: names(each) == ["default", "other"])
+
     def test_an_expired_and_suspended_one_goes_in_steps(self):
         one, two = self.pair(*self.federation())
         before = last_index(one)

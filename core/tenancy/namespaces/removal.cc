@@ -17,6 +17,9 @@ namespace {
 using state::Outcome;
 using state::Table;
 
+// Past on every server's clock, so that any leader finishes the deletion.
+constexpr const char* kLongAgo = "1970-01-01T00:00:00Z";
+
 // Null for a namespace that one command can remove.
 std::shared_ptr<api::Node> FindLarge(api::Node& root, absl::string_view name) {
   if (root.replication == nullptr || !root.replication->IsDrPrimary()) return nullptr;
@@ -56,6 +59,7 @@ state::OutcomeOr RemoveInSteps(api::Node& root, const Remove& remove) {
   if (!row || row->id != space->scope) return api::ExecuteAsServer(root, remove);
   if (remove.index != 0 && remove.index != row->modify_index) return Outcome::No();
   row->suspended = true;
+  row->meta = {{tenant::kExpiresMeta, kLongAgo}};
   KONSUL_ASSIGN_OR_RETURN(const Outcome suspension,
                           api::ExecuteAsServer(root, Store{*row, row->modify_index}));
   if (!suspension.success) return absl::FailedPreconditionError(kKeepsChanging);

@@ -37,7 +37,8 @@ state::OutcomeOr Apply(state::Effects& effects, const DeleteKeys& command);
 absl::Status ShrinkNamespace(api::Node& root, absl::string_view name, absl::string_view row);
 
 // Executes `remove`. A namespace that needs steps is suspended first, so that its applications
-// never read a part of their keys. It stays suspended after an error.
+// never read a part of their keys. It is also marked as expired, so the leader finishes the
+// deletion after an error, and after a restore of a backup that has a part of the keys.
 state::OutcomeOr RemoveInSteps(api::Node& root, const Remove& remove);
 
 }  // namespace konsul::namespaces
