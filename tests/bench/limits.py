@@ -10,6 +10,7 @@ import contextlib
 import dataclasses
 import itertools
 import multiprocessing
+import pathlib
 import re
 import resource
 import statistics
@@ -27,7 +28,7 @@ import limit_cases_kv  # noqa: F401
 import limit_cases_mesh  # noqa: F401
 import limit_cases_operations  # noqa: F401
 import report
-from deployment import Client, Datacenter, Failed
+from deployment import Client, Datacenter, Failed, scratch
 from limit_site import Request, Site
 
 SLICE, ELECTIONS, SLOWDOWN = (report.Bound("at most", limit) for limit in (10, 0, 3))
@@ -49,12 +50,17 @@ class Result:
                 SLOWDOWN.verdict(self.p99_ms / self.plain_p99_ms)]
 
 
-def probe(host: str, token: str | None, seconds: float) -> float:
-    """The p99 in milliseconds. It runs in a process of its own, so that the load does not delay it."""
+def probe(host: str, token: str | None, seconds: float, load_end: pathlib.Path) -> float:
+    """The p99 in milliseconds. It runs in a process of its own, so that the load does not delay it.
+
+    It lasts `seconds`, and until the time in `load_end`, which is empty while the load runs.
+    """
     client, times, began = Client(host, None, token), [], time.perf_counter()
-    for number in range(int(seconds / PROBE_INTERVAL)):
+    for number in itertools.count():
         # From the planned time, so that a stall counts for every request that it delays.
         planned = began + number * PROBE_INTERVAL
+        if planned >= max(began + seconds, float(load_end.read_text() or "inf")):
+            break
         time.sleep(max(0, planned - time.perf_counter()))
         if (reply := client.request("GET", PROBED)).status != 200:
             raise Failed(f"the second team's read: {reply.status} {reply.body[:200]!r}")
@@ -74,9 +80,14 @@ def p99_during(site: Site, load: list[Request] | Callable[[], None], seconds: fl
     with (site.client() as admin, concurrent.futures.ProcessPoolExecutor(1, spawning) as prober,
           concurrent.futures.ThreadPoolExecutor(CONNECTIONS) as pool):
         prober.submit(time.sleep, 0).result()
-        probing = prober.submit(probe, admin.host, admin.token, seconds)
+        load_end = scratch(site.stack) / "load-end"
+        load_end.write_text("" if callable(load) else "0")
+        probing = prober.submit(probe, admin.host, admin.token, seconds, load_end)
         if callable(load):
-            load()
+            try:
+                load()
+            finally:
+                load_end.write_text(str(time.perf_counter()))
         else:
             list(pool.map(repeat, [load] * CONNECTIONS))
         return probing.result()
