@@ -8,7 +8,8 @@ from federated import DR, FederationTest, acls
 from harness import wait_until
 from test_acl_login import Key
 
-STEP_ROWS, KEYS = 256, 16_512
+STEP_ROWS, KEYS_AT_ONCE = 256, 16_384
+KEYS = KEYS_AT_ONCE + 32 * STEP_ROWS
 
 
 def transact(client, operations, space):
@@ -117,7 +118,8 @@ class Namespaces(FederationTest):
     def assert_deleted_in_steps(self, primary, standby, before):
         for each in (primary, standby):
             wait_until("the deletion", lambda each=each: names(each) == ["default", "other"])
-        self.assertGreater(last_index(primary) - before, KEYS // STEP_ROWS)
+        # The task that deletes expired namespaces may remove the last keys in one command.
+        self.assertGreater(last_index(primary) - before, (KEYS - KEYS_AT_ONCE) // STEP_ROWS)
         self.assert_verified(standby)
         self.assertEqual([each.read("k", "?ns=other") for each in (primary, standby)], [b"1", b"1"])
 
