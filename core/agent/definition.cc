@@ -13,6 +13,7 @@
 #include "core/api/namespaces.h"
 #include "core/base/status.h"
 #include "core/catalog/instances.h"
+#include "core/catalog/listed_checks.h"
 #include "core/catalog/node.h"
 #include "core/record/codec_impl.h"
 #include "core/record/json_impl.h"
@@ -370,6 +371,7 @@ absl::Status ReadServiceInto(const boost::json::value& written, bool of_file,
     for (const boost::json::value& each : *list) checks.push_back(&each);
   }
   KONSUL_RETURN_IF_ERROR(reader.status());
+  KONSUL_RETURN_IF_ERROR(catalog::CheckListed(checks.size()));
   for (size_t i = 0; i < checks.size(); ++i) {
     KONSUL_RETURN_IF_ERROR(AddCheck(*checks[i], i + 1, checks.size(), registration));
   }

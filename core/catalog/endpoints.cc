@@ -15,6 +15,7 @@
 #include "core/catalog/access.h"
 #include "core/catalog/instances.h"
 #include "core/catalog/large_node.h"
+#include "core/catalog/listed_checks.h"
 #include "core/catalog/near.h"
 #include "core/catalog/node.h"
 #include "core/catalog/scans.h"
@@ -66,6 +67,7 @@ absl::StatusOr<Register> ReadRegister(absl::string_view body) {
   reader.Read("NodeMeta", reg.node.meta);
   reader.Read("SkipNodeUpdate", reg.skip_node);
   if (const auto* checks = reader.List("Checks")) {
+    KONSUL_RETURN_IF_ERROR(CheckListed(checks->size()));
     for (const boost::json::value& check : *checks) {
       const std::string key = absl::StrCat("Checks[", reg.checks.size(), "]");
       KONSUL_RETURN_IF_ERROR(ReadRow(key, check, reg.checks));

@@ -13,6 +13,7 @@
 #include "core/api/list.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
+#include "core/catalog/listed_checks.h"
 #include "core/catalog/reader.h"
 #include "core/fiber/continuation.h"
 #include "core/idempotency/execute.h"
@@ -47,6 +48,7 @@ absl::Status ReadServiceChecks(JsonReader& reader, absl::string_view name_space,
                                ServiceChecks& checks) {
   const auto* list = reader.List("ServiceChecks");
   if (list == nullptr) return reader.status();
+  KONSUL_RETURN_IF_ERROR(catalog::CheckListed(list->size()));
   for (const boost::json::value& each : *list) {
     const std::string key = absl::StrCat("ServiceChecks[", checks.size(), "]");
     JsonReader check(each);

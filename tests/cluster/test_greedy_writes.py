@@ -17,12 +17,15 @@ class GreedyWrites(ClusterTest):
 
     def test_what_is_too_much_for_the_log_is_refused_by_every_server(self):
         checks = ",".join(["{}"] * (170 * KIB))
-        register = f'{{"Node":"n","Address":"a","Checks":[{checks}]}}'
-        self.assertLess(len(register), 512 * KIB)
+        bodies = {"catalog/register": f'{{"Node":"n","Address":"a","Checks":[{checks}]}}',
+                  "agent/service/register": f'{{"Name":"web","Checks":[{checks}]}}',
+                  "session/create": f'{{"ServiceChecks":[{checks}]}}'}
         for server in self.servers:
-            reply = server.api.request("PUT", "/v1/catalog/register", register)
-            self.assertEqual(reply.status, 413, reply.body[:200])
-            self.assertIn(b"Too much for one write", reply.body)
+            for path, body in bodies.items():
+                self.assertLess(len(body), 512 * KIB)
+                reply = server.api.request("PUT", f"/v1/{path}", body)
+                self.assertEqual(reply.status, 413, reply.body[:200])
+                self.assertIn(b"Too much for one write (174080 > 4096 checks)", reply.body)
         self.assert_all_go_on()
 
     def test_a_transaction_whose_answer_is_too_large_is_refused(self):
