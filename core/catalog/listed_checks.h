@@ -12,7 +12,7 @@ namespace konsul::catalog {
 
 // OutOfRange above the limit.
 inline absl::Status CheckListed(size_t checks) {
-  constexpr size_t kListedMax = 4096;
+  constexpr size_t kListedMax = 8192;
   if (checks <= kListedMax) return absl::OkStatus();
   return absl::OutOfRangeError(absl::StrCat("Too much for one write (", checks, " > ", kListedMax,
                                             " checks); write it in several"));

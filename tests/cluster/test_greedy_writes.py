@@ -25,7 +25,7 @@ class GreedyWrites(ClusterTest):
                 self.assertLess(len(body), 512 * KIB)
                 reply = server.api.request("PUT", f"/v1/{path}", body)
                 self.assertEqual(reply.status, 413, reply.body[:200])
-                self.assertIn(b"Too much for one write (174080 > 4096 checks)", reply.body)
+                self.assertIn(b"Too much for one write (174080 > 8192 checks)", reply.body)
         self.assert_all_go_on()
 
     def test_a_transaction_whose_answer_is_too_large_is_refused(self):
