@@ -37,11 +37,12 @@ absl::Status RemoveInSteps(api::Node& node, Table table, std::deque<std::string>
     Remove step{table};
     for (; !keys.empty() && step.keys.size() < kStepRows; keys.pop_front())
       step.keys.push_back(std::move(keys.front()));
+    const Instant began = node.env.clock.Now();
     const absl::Status status = api::ExecuteAsServer(node, step).status();
-    const bool belongs_to_another_datacenter = absl::IsFailedPrecondition(status);
-    if (belongs_to_another_datacenter) break;
+    // A replica refuses to delete some rows by themselves. The method's own deletion decides.
+    if (absl::IsFailedPrecondition(status)) break;
     KONSUL_RETURN_IF_ERROR(status);
-    KONSUL_RETURN_IF_ERROR(node.env.Sleep(api::kPauseBetweenSteps));
+    KONSUL_RETURN_IF_ERROR(api::PauseAfterStep(node, began));
   }
   return absl::OkStatus();
 }

@@ -3,6 +3,7 @@
 #ifndef KONSUL_CORE_API_STEPS_H_
 #define KONSUL_CORE_API_STEPS_H_
 
+#include <algorithm>
 #include <cstddef>
 #include <memory>
 
@@ -14,7 +15,12 @@
 
 namespace konsul::api {
 
-inline constexpr Duration kPauseBetweenSteps = 5ms;
+// Leaves the servers to other requests for as long as the step that `began` then has taken, so
+// that their backlog cannot grow. Suspends; the errors are those of Sleep.
+inline absl::Status PauseAfterStep(Node& node, Instant began) {
+  constexpr Duration kShortest = 5ms, kLongest = 100ms;
+  return node.env.Sleep(std::clamp(node.env.clock.Now() - began, kShortest, kLongest));
+}
 
 // Whether the namespace of `node` is gone, or has a successor. Never suspends.
 inline bool IsDeleted(Node& node) {
@@ -29,12 +35,13 @@ inline bool IsDeleted(Node& node) {
 template <typename Command>
 absl::StatusOr<size_t> ExecuteInSteps(Node& node, Command step, size_t steps_max) {
   for (size_t steps = 0; steps < steps_max; ++steps) {
+    const Instant began = node.env.clock.Now();
     step.asked = Duration(node.env.clock.WallNow().ns);
     const state::OutcomeOr outcome = ExecuteAsServer(node, step);
     if (IsDeleted(node)) return steps;
     KONSUL_RETURN_IF_ERROR(outcome.status());
     if (!outcome->success) return steps;
-    KONSUL_RETURN_IF_ERROR(node.env.Sleep(kPauseBetweenSteps));
+    KONSUL_RETURN_IF_ERROR(PauseAfterStep(node, began));
   }
   return steps_max;
 }
