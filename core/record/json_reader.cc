@@ -31,12 +31,35 @@ std::optional<std::string> TextOf(const boost::json::value& value) {
   return std::string(View(value.get_string()));
 }
 
+size_t CountObjects(const boost::json::value& value) {
+  size_t objects = value.is_object() ? 1 : 0;
+  if (const auto* members = value.if_object()) {
+    for (const auto& member : *members) objects += CountObjects(member.value());
+  } else if (const auto* items = value.if_array()) {
+    for (const boost::json::value& item : *items) objects += CountObjects(item);
+  }
+  return objects;
+}
+
+// An empty object takes three bytes of a body, but becomes a whole record. A body that is full of
+// them would hold the event loop for long enough to cause an election.
+absl::Status CheckDensity(const boost::json::value& value, size_t bytes) {
+  constexpr size_t kObjectsMax = 16'384, kBytesPerFurtherObject = 16;
+  const bool is_short = bytes <= 3 * kObjectsMax;
+  if (is_short) return absl::OkStatus();
+  const size_t objects = CountObjects(value);
+  if (objects <= std::max(kObjectsMax, bytes / kBytesPerFurtherObject)) return absl::OkStatus();
+  return Failed(absl::StrCat("the body has ", objects, " objects, which are nearly empty; at most ",
+                             kObjectsMax, " such objects are allowed"));
+}
+
 }  // namespace
 
 absl::StatusOr<boost::json::value> ParseJson(absl::string_view body) {
   boost::system::error_code error;
   boost::json::value value = boost::json::parse({body.data(), body.size()}, error);
   if (error) return Failed(absl::StrCat("the body is no JSON: ", error.message()));
+  KONSUL_RETURN_IF_ERROR(CheckDensity(value, body.size()));
   return value;
 }
 

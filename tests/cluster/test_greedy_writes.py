@@ -16,16 +16,26 @@ class GreedyWrites(ClusterTest):
         self.leader = self.servers.wait_for_leader()
 
     def test_what_is_too_much_for_the_log_is_refused_by_every_server(self):
-        checks = ",".join(["{}"] * (170 * KIB))
+        checks = ",".join(["{}"] * 8193)
         bodies = {"catalog/register": f'{{"Node":"n","Address":"a","Checks":[{checks}]}}',
                   "agent/service/register": f'{{"Name":"web","Checks":[{checks}]}}',
                   "session/create": f'{{"ServiceChecks":[{checks}]}}'}
         for server in self.servers:
             for path, body in bodies.items():
-                self.assertLess(len(body), 512 * KIB)
                 reply = server.api.request("PUT", f"/v1/{path}", body)
                 self.assertEqual(reply.status, 413, reply.body[:200])
-                self.assertIn(b"Too much for one write (174080 > 8192 checks)", reply.body)
+                self.assertIn(b"Too much for one write (8193 > 8192 checks)", reply.body)
+        self.assert_all_go_on()
+
+    def test_a_body_that_is_full_of_empty_objects_is_refused_before_they_are_converted(self):
+        empty = ",".join(["{}"] * (170 * KIB))
+        bodies = {"catalog/register": f'{{"Node":"n","Address":"a","Checks":[{empty}]}}',
+                  "agent/service/register": f'{{"Name":"web","Proxy":{{"Upstreams":[{empty}]}}}}',
+                  "config": f'{{"Kind":"service-router","Name":"web","Routes":[{empty}]}}'}
+        for path, body in bodies.items():
+            reply = self.leader.api.request("PUT", f"/v1/{path}", body)
+            self.assertEqual(reply.status, 400, reply.body[:200])
+            self.assertIn(b"at most 16384 such objects", reply.body)
         self.assert_all_go_on()
 
     def test_a_transaction_whose_answer_is_too_large_is_refused(self):
