@@ -152,6 +152,21 @@ TEST(LargeWrite, LargeValuesOfARecordedTreeCountAsSeveralKeys) {
   EXPECT_EQ(world.Say(whole), "ok");
 }
 
+TEST(LargeWrite, TheRecordedTreesOfATransactionShareTheLimitOnValues) {
+  constexpr size_t kKeysEach = kv::kTxnTreeRowsMax / kv::kTreePartKeys / 2;
+  const std::string value(kv::kTreePartKeys * kv::kTreeKeyBytes, 'v');
+  World world;
+  for (const char* prefix : {"t/a/", "t/b/"}) {
+    for (size_t i = 0; i < kKeysEach; ++i) world.Apply(kv::Put{absl::StrCat(prefix, i), value});
+  }
+  world.Apply(history::SetRule{.prefix = "t/", .max_bytes = 1024});
+  const kv::Op first = {Verb::kDeleteTree, "t/a/"}, second = {Verb::kDeleteTree, "t/b/"};
+  world.Apply(txn::Txn{{first, second}});
+  EXPECT_EQ(world.Rows(Table::kKv), 2 * kKeysEach);
+  world.Apply(txn::Txn{{first}});
+  EXPECT_EQ(world.Rows(Table::kKv), kKeysEach);
+}
+
 TEST(LargeWrite, AStepRemovesABoundedNumberOfANodesServicesAndChecks) {
   World world;
   catalog::Register reg = {.node = {.name = "n"}};

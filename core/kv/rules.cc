@@ -148,10 +148,12 @@ OutcomeOr DeleteTree(Effects& effects, absl::string_view prefix, size_t rows_max
     return Outcome::Done();
   }
   state::Tombstones::Many deleted(effects.tombstones());
+  const bool copies_values = OverlapsHistory(effects.read(), prefix);
   KONSUL_RETURN_IF_ERROR(InPieces(effects, prefix, KeyOf, [&](std::string key) {
+    effects.tree_keys_deleted() +=
+        copies_values ? WeightOf(effects.read().Get(Table::kKv, key).value_or("")) : 1;
     KONSUL_RETURN_IF_ERROR(effects.Delete(Table::kKv, key));
     deleted.Add(std::move(key));
-    ++effects.tree_keys_deleted();
     return absl::OkStatus();
   }));
   KONSUL_RETURN_IF_ERROR(deleted.Finish(effects));

@@ -99,7 +99,7 @@ class Effects {
   Pace& pace() const { return pace_; }
   // Whether a replicated table was changed through this object.
   bool wrote_replicated() const { return wrote_replicated_; }
-  // Counts the keys of trees that were deleted one by one through this object.
+  // Counts the keys of trees that were deleted one by one through this object, by their weight.
   size_t& tree_keys_deleted() { return tree_keys_deleted_; }
 
   // Both also keep the index of the table's last change, and of its last removal (TableInfo), and

@@ -1,8 +1,10 @@
 #include <algorithm>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
@@ -81,9 +83,11 @@ absl::Status CheckLimits(const Call& call, const Txn& txn) {
 absl::Status CheckDeletedNodes(api::Node& node, const Txn& txn) {
   using catalog::Verb;
   size_t rows = 0;
+  std::set<std::string> counted;
   for (const Op& op : txn.ops) {
     const auto* of = std::get_if<catalog::NodeOp>(&op);
     if (of == nullptr || (of->verb != Verb::kDelete && of->verb != Verb::kDeleteCas)) continue;
+    if (!counted.insert(absl::AsciiStrToLower(of->row.name)).second) continue;
     KONSUL_ASSIGN_OR_RETURN(const auto size, catalog::SizeOfNode(node.root, of->row.name));
     rows += size.rows;
     if (rows <= catalog::kTxnNodeRowsMax) continue;

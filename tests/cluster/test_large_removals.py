@@ -67,7 +67,7 @@ class Nodes(FederationTest):
         self.assert_fails(admin.request("PUT", "/v1/txn", deletions), 413, 'Remove node "b" with')
         self.assertEqual(len(admin.get("/v1/catalog/service/s0")), 2)
         admin.put("/v1/catalog/deregister", {"Node": "b", "ServiceID": "extra"})
-        admin.put("/v1/txn", deletions)
+        admin.put("/v1/txn", deletions * 2)
         self.assertEqual(admin.get("/v1/catalog/service/s0"), [])
 
     def test_beside_older_servers_one_command_removes_it(self):
