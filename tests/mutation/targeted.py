@@ -40,6 +40,12 @@ BUGS = {
     "unexport-lost-offline": ("peering", "core/peering/exports.cc", {"std::exchange(held_, {})": "{}"}),
     "imports-outlive-peering": ("peering", "core/peering/peering.cc", {
         "(removes || row.ended())": "(removes || row.state == kDeleted)"}),
+    "large-node-stays": ("catalog", "core/catalog/large_node.cc", {
+        "state::OutcomeOr Apply(state::Effects& effects, const RemoveServices& remove) {":
+        "state::OutcomeOr Apply(state::Effects& effects, const RemoveServices& remove) {"
+        " KONSUL_RETURN_IF_ERROR(effects.Delete(Table::kNodes, state::NodeKey(remove.node)));"}),
+    "deletion-abandoned": ("api-large-removals", "core/tenancy/namespaces/removal.cc", {
+        "row->meta = {{tenant::kExpiresMeta, kLongAgo}};": "(void)kLongAgo;"}),
     "step-repeated": (
         "remediation",
         "core/anomaly/remedy/driver.cc",
