@@ -257,6 +257,7 @@ phase_search() {
   counted incidents build/release/bin/konsul-sim run tests/sim/incidents.yaml --seed 1
   counted alert-limits build/release/bin/konsul-sim run tests/sim/alert-limits.yaml --seed 1
   counted anomaly-limits build/release/bin/konsul-sim run tests/sim/anomaly-limits.yaml --seed 1
+  counted large-removals build/release/bin/konsul-sim search tests/sim/large-removals.yaml --seeds 8 --bundle=
   counted weeks build/release/bin/konsul-sim search weeks --seeds 10 --bundle "$logs/weeks.bundle.yaml"
   counted trials build/release/bin/konsul-sim trials --seeds "${KONSUL_SEARCH_SEEDS:-50}"
 }

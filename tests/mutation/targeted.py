@@ -44,8 +44,8 @@ BUGS = {
         "state::OutcomeOr Apply(state::Effects& effects, const RemoveServices& remove) {":
         "state::OutcomeOr Apply(state::Effects& effects, const RemoveServices& remove) {"
         " KONSUL_RETURN_IF_ERROR(effects.Delete(Table::kNodes, state::NodeKey(remove.node)));"}),
-    "deletion-abandoned": ("api-large-removals", "core/tenancy/namespaces/removal.cc", {
-        "row->meta = {{tenant::kExpiresMeta, kLongAgo}};": "(void)kLongAgo;"}),
+    "deletion-abandoned": (str(ROOT / "tests/sim/large-removals.yaml"), "core/tenancy/namespaces/removal.cc",
+                           {"row->meta = {{tenant::kExpiresMeta, kLongAgo}};": "(void)kLongAgo;"}),
     "step-repeated": (
         "remediation",
         "core/anomaly/remedy/driver.cc",

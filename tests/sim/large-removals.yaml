@@ -1,7 +1,7 @@
 # Deletions in steps, which a fault interrupts (docs/operations/features.md#large-writes).
 apiVersion: konsul.io/v1alpha1
 kind: Experiment
-metadata: {name: api-large-removals, labels: {suite: search}}
+metadata: {name: large-removals}
 spec:
   mode: sim
   duration: 1s
@@ -43,8 +43,7 @@ spec:
     end
     within 30s PUT /v1/operator/replication/verify?dc=dc2
     open namespace DELETE /v1/namespace/large
-    sleep 30ms
-    GET /v1/kv/k?ns=large
+    within 2s GET /v1/kv/k?ns=large
       < 403 suspended
     disturb
     for dc dc1 | dc2
