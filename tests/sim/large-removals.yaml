@@ -38,12 +38,16 @@ spec:
       PUT /v1/namespace {"Name":"$(name)"}
       PUT /v1/kv/k?ns=$(name) v
     end
-    repeat 160
+    repeat 136
       PUT /v1/txn?ns=large [$(times 128 | {"KV":{"Verb":"set","Key":"$(i)/#"}} | ,)]
     end
     within 30s PUT /v1/operator/replication/verify?dc=dc2
+    GET /v1/namespace/large
+      let index @X-Consul-Index
     open namespace DELETE /v1/namespace/large
-    within 2s GET /v1/kv/k?ns=large
+    GET /v1/namespace/large?index=$(index)&wait=10s
+      = . {"Suspended":true}
+    GET /v1/kv/k?ns=large
       < 403 suspended
     disturb
     for dc dc1 | dc2
