@@ -42,13 +42,16 @@ spec:
       PUT /v1/txn?ns=large [$(times 128 | {"KV":{"Verb":"set","Key":"$(i)/#"}} | ,)]
     end
     within 30s PUT /v1/operator/replication/verify?dc=dc2
+    token app namespace "large" { key_prefix "" { policy = "read" } }
     GET /v1/namespace/large
       let index @X-Consul-Index
     open namespace DELETE /v1/namespace/large
     GET /v1/namespace/large?index=$(index)&wait=10s
       = . {"Suspended":true}
+    as $(app)
     GET /v1/kv/k?ns=large
       < 403 suspended
+    as $(root)
     disturb
     for dc dc1 | dc2
       within 2m GET /v1/namespaces?dc=$(dc)
