@@ -112,6 +112,8 @@ void VisitOptions(node::Options& o, const auto& visit) {
   visit("primary_datacenter", o.acl.primary_datacenter);
   visit("prometheus_retention_time", o.prometheus_retention_time);
   visit("reconnect_timeout", o.reconnect_timeout);
+  visit("replication.page_bytes", o.wan.replication.page_bytes);
+  visit("replication.page_rows", o.wan.replication.page_rows);
   visit("kv_max_value_size", o.value_bytes_max);
   visit("txn_max_req_len", o.txn_bytes_max);
   visit("restart_commands", o.restart_commands);

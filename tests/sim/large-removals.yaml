@@ -10,6 +10,9 @@ spec:
   script: |
     set all acl.enabled true
     set all primary_datacenter dc1
+    # The seed may choose pages that are too small for so many rows.
+    set all replication.page_rows 1024
+    set all replication.page_bytes 1048576
     # A repeated deletion of an auth method revokes its remaining tokens, and no others.
     var jwt $(jwt {"alg":"ES256"} | {"iat":$(unix 0s)})
     for name large | other
