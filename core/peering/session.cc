@@ -80,6 +80,11 @@ class Session {
     return waited.ok() ? end : waited;
   }
 
+  // After Run. The destructor would free a large inventory in one time slice. Suspends.
+  void FreeInventory() {
+    while (inventory_.ForgetOne()) node_.long_reads.Work(0).IgnoreError();
+  }
+
  private:
   absl::Status ReadInventory() {
     const api::FrozenTables tables(node_.long_reads, node_.store);
@@ -254,6 +259,13 @@ absl::Status Inventory::Take(absl::string_view line,
   return absl::OkStatus();
 }
 
+bool Inventory::ForgetOne() {
+  if (items_.empty()) return false;
+  keys_.erase(items_.begin()->second.digest);
+  items_.erase(items_.begin());
+  return true;
+}
+
 void Inventory::Flush(Import& import) {
   for (auto& [key, item] : std::exchange(changes_, {})) {
     item ? import.items.push_back(*std::move(item)) : import.removed.push_back(key);
@@ -279,9 +291,10 @@ absl::Status RunSession(api::Node& node, const Peering& peering, Channel& channe
     return absl::OkStatus();
   }));
   node.env.logger.Info("peering", "connected to a peer", {{"peer", own.name}});
-  const absl::Status end =
-      Session(node, own, channel, {takes_routing, theirs == kOpenForRouting}).Run();
+  Session session(node, own, channel, {takes_routing, theirs == kOpenForRouting});
+  const absl::Status end = session.Run();
   MarkFailing(node, own, end.message());
+  session.FreeInventory();
   return end;
 }
 

@@ -36,6 +36,8 @@ class Inventory {
   absl::Status Take(absl::string_view line, absl::FunctionRef<absl::Status(const Item&)> check);
   // Moves the changes since the last call into `import`.
   void Flush(Import& import);
+  // Frees the memory of one item, for an inventory that is no longer needed. False if it is empty.
+  bool ForgetOne();
 
  private:
   struct Held {
