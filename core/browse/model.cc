@@ -106,13 +106,13 @@ absl::Status ScanAll(const FrozenTables& tables, Table table,
 
 }  // namespace
 
-absl::Status Model::Clear(const FrozenTables& tables) {
+absl::Status Model::Clear(absl::FunctionRef<absl::Status(size_t)> work) {
   while (!instances.empty()) {
-    KONSUL_RETURN_IF_ERROR(tables.Work(api::LongReads::kRowBytes));
+    KONSUL_RETURN_IF_ERROR(work(api::LongReads::kRowBytes));
     Remove(instances.begin());
   }
   while (!nodes.empty()) {
-    KONSUL_RETURN_IF_ERROR(tables.Work(kEntryWork));
+    KONSUL_RETURN_IF_ERROR(work(kEntryWork));
     Count(*nodes.begin(), false);
     nodes.erase(nodes.begin());
   }
@@ -120,7 +120,7 @@ absl::Status Model::Clear(const FrozenTables& tables) {
 }
 
 absl::Status Model::Load(const FrozenTables& tables) {
-  KONSUL_RETURN_IF_ERROR(Clear(tables));
+  KONSUL_RETURN_IF_ERROR(Clear([&](size_t bytes) { return tables.Work(bytes); }));
   KONSUL_RETURN_IF_ERROR(ScanAll(tables, Table::kNodes, [&](absl::string_view key, auto) {
     Count(*nodes.emplace_hint(nodes.end(), key, Node()), true);
     return absl::OkStatus();

@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
@@ -135,6 +136,8 @@ class Model {
   static constexpr uint64_t kAllNodes = 0;
   static constexpr size_t kAudiencesMax = 8;  // that are cached
 
+  // Calls `work` with the cost of each entry, and returns its first error.
+  absl::Status Clear(absl::FunctionRef<absl::Status(size_t)> work);
   // Replaces the contents with those of `tables`.
   absl::Status Load(const api::FrozenTables& tables);
   // `changes`: the keys of kTables that changed between the previous tables and these.
@@ -155,7 +158,6 @@ class Model {
   Counts node_counts = {};
 
  private:
-  absl::Status Clear(const api::FrozenTables& tables);
   absl::Status UpdateNode(const api::FrozenTables& tables, absl::string_view key);
   absl::Status SetHealth(const api::FrozenTables& tables, Map<Node>::iterator node, Health health);
   // Add the entry's current health to the totals, or subtract it.

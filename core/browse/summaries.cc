@@ -18,6 +18,13 @@ Summaries::Summaries(api::Node& node, state::WatchIndex& watches) : Summaries(no
   following_.push_back(watches.Follow(state::Table::kSessionKeys, locks_changed, locks_changed));
 }
 
+void Summaries::Stop() {
+  if (node_.scope == 0) return;
+  Invalidate();
+  // If this is cancelled, the destructor frees the rest.
+  model_.Clear([this](size_t bytes) { return node_.long_reads.Work(bytes); }).IgnoreError();
+}
+
 Index Summaries::LocksIndex() {
   if (!locks_index_) locks_index_ = node_.streams.changes.end();
   return *locks_index_;

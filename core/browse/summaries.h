@@ -29,6 +29,9 @@ class Summaries final : public api::Runtime {
   // Follows the changes.
   Summaries(api::Node& node, state::WatchIndex& watches);
 
+  // Frees the model of a deleted namespace in several time slices.
+  void Stop() override;
+
   // At least the index at which a lock was last acquired or released, which no table records.
   Index LocksIndex();
 
