@@ -28,6 +28,7 @@
 #include "core/mesh/intention/intention.h"
 #include "core/record/json_view.h"
 #include "core/state/meta.h"
+#include "core/state/rows.h"
 
 namespace konsul::intention {
 namespace {
@@ -90,14 +91,16 @@ absl::StatusOr<Tables> FreezeAll(Call& call) {
 absl::StatusOr<Tables> FreezeSome(Call& call, const std::vector<std::string>& destinations) {
   return api::Freeze(
       call, [&](const state::ReadTxn& txn, state::WatchSet& watches) -> absl::StatusOr<Index> {
+        KONSUL_ASSIGN_OR_RETURN(const Index removed,
+                                state::LastRemoval(txn, Table::kConfigEntries));
+        Index index = mesh::StoredEntries(txn).index();
         for (const std::string& name : destinations) {
-          watches.Key(Table::kConfigEntries, mesh::EntryKey(kServiceIntentions, name));
+          const std::string key = mesh::EntryKey(kServiceIntentions, name);
+          watches.Key(Table::kConfigEntries, key);
+          KONSUL_ASSIGN_OR_RETURN(const auto row, state::FindRow<mesh::Entry>(txn, key));
+          index = std::max(index, row ? Index(row->modify_index) : removed);
         }
-        mesh::StoredEntries entries(txn);
-        for (const std::string& name : destinations) {
-          KONSUL_RETURN_IF_ERROR(entries.Find(kServiceIntentions, name).status());
-        }
-        return entries.index();
+        return index;
       });
 }
 
@@ -110,18 +113,27 @@ class SortedList {
   absl::Status Add(const json::object* entry, absl::FunctionRef<bool(const json::value&)> wanted,
                    size_t filter_steps = 0) {
     if (entry == nullptr) return absl::OkStatus();
-    for (const json::value& source : JsonView(*entry, "Sources").Array()) {
-      const json::value intention = FromSource(*entry, source);
-      record::JsonWriter text(false);
-      catalog::CopyJson(intention, text);
-      KONSUL_RETURN_IF_ERROR(tables_.Work((4 + filter_steps) * text.size()));
-      if (!wanted(intention)) continue;
-      bytes_ += text.size() + 1;
-      rows_.emplace(-intention.at("Precedence").as_int64(), JsonView(source)["Name"].TextView(),
-                    JsonView(*entry, "Name").TextView(), text.Take());
-    }
+    for (const json::value& source : JsonView(*entry, "Sources").Array())
+      KONSUL_RETURN_IF_ERROR(AddSource(*entry, source, wanted, filter_steps));
     return absl::OkStatus();
   }
+
+  // The same for one element of the entry's Sources.
+  absl::Status AddSource(const json::object& entry, const json::value& source,
+                         absl::FunctionRef<bool(const json::value&)> wanted,
+                         size_t filter_steps = 0) {
+    const json::value intention = FromSource(entry, source);
+    record::JsonWriter text(false);
+    catalog::CopyJson(intention, text);
+    KONSUL_RETURN_IF_ERROR(tables_.Work((4 + filter_steps) * text.size()));
+    if (!wanted(intention)) return absl::OkStatus();
+    bytes_ += text.size() + 1;
+    rows_.emplace(-intention.at("Precedence").as_int64(), JsonView(source)["Name"].TextView(),
+                  JsonView(entry, "Name").TextView(), text.Take());
+    return absl::OkStatus();
+  }
+
+  size_t bytes() const { return bytes_; }
 
   // Empties the list. Suspends.
   absl::Status AppendTo(std::string& out) {
@@ -193,21 +205,34 @@ api::Answer List(Call& call) {
   return ListResponse(call, std::move(body));
 }
 
-absl::Status AddMatches(mesh::Entries& entries, mesh::Rights& rights, bool by_source,
-                        absl::string_view name, SortedList& list) {
-  const auto wanted = [&](const json::value& intention) {
-    return !by_source ||
-           (mesh::Name::OfSource(JsonView(intention)).Covers(mesh::Name::FromKey(name)) &&
-            MayRead(rights, intention.get_object()));
+// These add the matches of each name to the list at the same position. They suspend.
+absl::Status MatchSources(const api::FrozenTables& tables, mesh::Rights& rights,
+                          const std::vector<mesh::Name>& names, std::vector<SortedList>& lists) {
+  const auto visible = [&](const json::value& each) { return MayRead(rights, each.get_object()); };
+  const auto add = [&](const json::object& entry) -> absl::Status {
+    for (const json::value& source : JsonView(entry, "Sources").Array()) {
+      KONSUL_RETURN_IF_ERROR(tables.Work(api::LongReads::kRowBytes));
+      const mesh::Name from = mesh::Name::FromKey(JsonView(source)["Name"].TextView());
+      for (size_t i = 0; i < names.size(); ++i) {
+        if (from.Covers(names[i]))
+          KONSUL_RETURN_IF_ERROR(lists[i].AddSource(entry, source, visible));
+      }
+    }
+    return absl::OkStatus();
   };
-  if (by_source) {
-    return entries.ForEach(kServiceIntentions,
-                           [&](const json::object& entry) { return list.Add(&entry, wanted); });
-  }
-  for (const std::string& destination : Covering(name)) {
-    KONSUL_ASSIGN_OR_RETURN(const json::object* entry,
-                            entries.Find(kServiceIntentions, destination));
-    KONSUL_RETURN_IF_ERROR(list.Add(entry, wanted));
+  return mesh::StoredEntries(tables).ForEach(kServiceIntentions, add);
+}
+
+absl::Status MatchDestinations(const api::FrozenTables& tables,
+                               const std::vector<mesh::Name>& names,
+                               std::vector<SortedList>& lists) {
+  for (size_t i = 0; i < names.size(); ++i) {
+    mesh::StoredEntries entries(tables);
+    for (const std::string& destination : Covering(names[i].Key())) {
+      KONSUL_ASSIGN_OR_RETURN(const json::object* entry,
+                              entries.Find(kServiceIntentions, destination));
+      KONSUL_RETURN_IF_ERROR(lists[i].Add(entry, [](const json::value&) { return true; }));
+    }
   }
   return absl::OkStatus();
 }
@@ -226,26 +251,33 @@ api::Answer Match(Call& call) {
   if (keys.size() > kMatchNamesMax) {
     return absl::InvalidArgumentError(absl::StrCat("at most ", kMatchNamesMax, " names per match"));
   }
-  std::vector<std::string> names, covering;
+  std::vector<mesh::Name> names;
+  std::vector<std::string> covering;
   mesh::Rights rights(call);
   for (const absl::string_view key : keys) {
-    KONSUL_ASSIGN_OR_RETURN(names.emplace_back(), ParseName(call, key, by_source));
-    names.back() = PairOf(call, mesh::Name::FromKey(names.back()), {"", ""}).source;
-    KONSUL_RETURN_IF_ERROR(rights.Require(Resource::kIntention, names.back(), Access::kRead));
-    for (std::string& each : Covering(names.back())) covering.push_back(std::move(each));
+    KONSUL_ASSIGN_OR_RETURN(const std::string parsed, ParseName(call, key, by_source));
+    const std::string name = PairOf(call, mesh::Name::FromKey(parsed), {"", ""}).source;
+    KONSUL_RETURN_IF_ERROR(rights.Require(Resource::kIntention, name, Access::kRead));
+    for (std::string& each : Covering(name)) covering.push_back(std::move(each));
+    names.push_back(mesh::Name::FromKey(name));
   }
   KONSUL_ASSIGN_OR_RETURN(const Tables tables,
                           by_source ? FreezeAll(call) : FreezeSome(call, covering));
-  mesh::StoredEntries entries(*tables);
+  std::vector<SortedList> lists(names.size(), SortedList(*tables));
+  KONSUL_RETURN_IF_ERROR(by_source ? MatchSources(*tables, rights, names, lists)
+                                   : MatchDestinations(*tables, names, lists));
   std::string body;
+  // Growing a large body would copy it in one time slice. A quoted byte takes at most six.
+  size_t bytes = 0;
+  for (const SortedList& list : lists) bytes += list.bytes();
+  for (const absl::string_view key : keys) bytes += 6 * key.size() + sizeof(R"(,"":[]})");
+  body.reserve(bytes);
   size_t next = 0;
   for (const absl::string_view key : keys) {
-    SortedList list(*tables);
-    KONSUL_RETURN_IF_ERROR(AddMatches(entries, rights, by_source, names[next++], list));
     record::JsonWriter quoted(false);
     quoted.String(key);
     absl::StrAppend(&body, body.empty() ? "{" : ",", quoted.Take(), ":");
-    KONSUL_RETURN_IF_ERROR(list.AppendTo(body));
+    KONSUL_RETURN_IF_ERROR(lists[next++].AppendTo(body));
   }
   KONSUL_RETURN_IF_ERROR(tables->status());
   return ListResponse(call, std::move(body) + "}");
