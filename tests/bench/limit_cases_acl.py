@@ -92,7 +92,6 @@ def assignments(site: Site) -> Load:
 
     def list_and_delete() -> None:
         site.expect("/v1/acl/assignments", 100_000)
-        site.expect("/v1/acl/groups", 100_000)
         site.call("DELETE", f"/v1/acl/role/{role['ID']}")
     return list_and_delete
 

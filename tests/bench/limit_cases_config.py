@@ -20,12 +20,14 @@ def defaults(protocol: str) -> Request:
     return put("/v1/config", entry("proxy-defaults", "global", Config={"protocol": protocol}))
 
 
-@case("100,000 config entries, and a change of the defaults that they depend on")
+@case("100,000 config entries with 2,000 resolvers, and a change of the defaults that they depend on")
 def all_entries(site: Site) -> Load:
     site.send([defaults("http")])
-    site.send_many(put("/v1/config", entry("service-resolver", f"s{n}")) for n in range(99_999))
+    # Each write of these kinds reads all resolvers, so those come last, and there are fewer.
+    site.send_many(put("/v1/config", entry("service-defaults", f"s{n}")) for n in range(97_999))
+    site.send_many(put("/v1/config", entry("service-resolver", f"s{n}")) for n in range(2000))
     site.await_metric("konsul_config_entries", 100_000)
-    return [defaults("http2"), get("/v1/config/service-resolver"), defaults("http")]
+    return [defaults("http2"), get("/v1/config/service-defaults"), defaults("http")]
 
 
 @case("A resolver with 100 subsets and 20,000 filter steps, behind 32 nested splitters and 32 redirects")
