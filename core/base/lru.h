@@ -4,12 +4,14 @@
 #ifndef KONSUL_CORE_BASE_LRU_H_
 #define KONSUL_CORE_BASE_LRU_H_
 
+#include <array>
 #include <cstddef>
 #include <list>
 #include <string>
 #include <utility>
 
 #include "absl/container/flat_hash_map.h"
+#include "absl/hash/hash.h"
 #include "absl/strings/string_view.h"
 #include "core/base/holdings.h"
 
@@ -24,8 +26,9 @@ class Lru {
 
   // Null when missing. Valid until the next Put or Erase.
   Value* Find(absl::string_view key) {
-    const auto found = by_key_.find(key);
-    if (found == by_key_.end()) return nullptr;
+    const Index& index = IndexOf(key);
+    const auto found = index.find(key);
+    if (found == index.end()) return nullptr;
     if (next_swept_ == found->second) ++next_swept_;
     entries_.splice(entries_.begin(), entries_, found->second);
     return &found->second->value;
@@ -34,7 +37,8 @@ class Lru {
   void Put(absl::string_view key, Value value, size_t weight = 1, absl::string_view owner = "") {
     Erase(key);
     entries_.push_front({std::string(key), std::move(value), weight, std::string(owner)});
-    by_key_[entries_.front().key] = entries_.begin();
+    const absl::string_view stored = entries_.front().key;
+    IndexOf(stored)[stored] = entries_.begin();
     holdings_.Add(owner, weight);
     while (holdings_.total() > weight_max_) {
       while (holdings_.Spares(entries_.back().owner)) Find(entries_.back().key);
@@ -43,10 +47,11 @@ class Lru {
   }
 
   void Erase(absl::string_view key) {
-    const auto found = by_key_.find(key);
-    if (found == by_key_.end()) return;
+    Index& index = IndexOf(key);
+    const auto found = index.find(key);
+    if (found == index.end()) return;
     const auto entry = found->second;
-    by_key_.erase(found);
+    index.erase(found);
     if (next_swept_ == entry) ++next_swept_;
     holdings_.Remove(entry->owner, entry->weight);
     entries_.erase(entry);
@@ -74,11 +79,21 @@ class Lru {
     std::string owner;
   };
 
+  using Index = absl::flat_hash_map<absl::string_view, typename std::list<Entry>::iterator>;
+
+  // By the high bits of the hash, which an index itself does not use.
+  Index& IndexOf(absl::string_view key) {
+    const size_t hash = absl::Hash<absl::string_view>()(key);
+    return indexes_[hash >> (8 * sizeof(hash) - kIndexBits)];
+  }
+
+  // There are several indexes, because one of 100,000 keys takes 100 ms to grow.
+  static constexpr size_t kIndexBits = 6;
   const size_t weight_max_;
   Holdings holdings_;
   std::list<Entry> entries_;  // most recently used first
   typename std::list<Entry>::iterator next_swept_ = entries_.end();
-  absl::flat_hash_map<absl::string_view, typename std::list<Entry>::iterator> by_key_;
+  std::array<Index, 1 << kIndexBits> indexes_;
 };
 
 }  // namespace konsul
