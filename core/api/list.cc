@@ -130,9 +130,7 @@ class ListBody final : public http::BodyStream {
       tables_->ScanPrefix(rows_.table, rows_.prefix, add);
     }
     KONSUL_RETURN_IF_ERROR(tables_->status());
-    // Selected keys are in order, and sorting many would hold the event loop.
-    if (!std::is_sorted(ranked_->begin(), ranked_->end()))
-      std::sort(ranked_->begin(), ranked_->end());
+    std::sort(ranked_->begin(), ranked_->end());
     return status;
   }
 
