@@ -35,7 +35,7 @@ constexpr Duration kFirstRunMax = 5s;
 constexpr Duration kOutputInterval = 5min;  // between writes that change only the output
 // Shorter failures, as during an election, move no checks.
 constexpr Duration kFailureTolerated = 10s, kFitnessInterval = 2s;
-constexpr size_t kRowBytesMax = 256 << 10;
+constexpr size_t kRowBytesMax = 256 << 10, kSweptPerTurn = 512;
 
 absl::StatusOr<http::Request> ParsedGet(absl::string_view target) {
   http::Request request = http::Request::Make("GET", target);
@@ -286,8 +286,12 @@ void ExternalChecks::FollowChecks() {
     Assign(key, entry);
     return absl::OkStatus();
   };
-  const auto done = [&](bool complete) {
+  const auto done = [&](bool complete) -> absl::Status {
+    size_t visited = 0;
     for (auto it = entries_.begin(); complete && it != entries_.end();) {
+      // Only this fiber adds or erases entries, so the iterator stays valid.
+      if (++visited % kSweptPerTurn == 0)
+        KONSUL_RETURN_IF_ERROR(env_.scheduler.YieldInBackground());
       const bool is_gone = it->second.listed != listing;
       if (is_gone) Withdraw(it->first, it->second);
       if (is_gone) by_namespace_.Remove(std::get<0>(it->first), 1);
