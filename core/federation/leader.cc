@@ -1,6 +1,7 @@
 // The leader's replication work. It restarts with each term and each change of the settings.
 #include "core/acl/records.h"
 #include "core/api/execute.h"
+#include "core/api/long_reads.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
 #include "core/federation/commands.h"
@@ -121,8 +122,12 @@ absl::Status Runtime::PruneJournal(const Settings& settings, const std::string& 
   if (since == 0 || head.deletions <= options_.deletions_kept) return absl::OkStatus();
   Prune prune{stream, HistoryOf(*node_.store.Read(), since)};
   const uint64_t oldest = OldDeletion(*node_.store.Read(), stream, 1);
-  prune.through = OldDeletion(*node_.store.Read(), stream,
-                              std::min(kPrunedAtOnce, head.deletions - options_.deletions_kept));
+  {
+    const api::FrozenTables tables(node_.long_reads, node_.store);
+    const uint64_t excess = head.deletions - options_.deletions_kept;
+    prune.through = OldDeletion(tables, stream, std::min(kPrunedAtOnce, excess));
+    KONSUL_RETURN_IF_ERROR(tables.status());
+  }
   // A datacenter that has missed a shared key's deletion would bring the key back.
   for (const Inflow& inflow : InflowsOf(settings)) {
     if (inflow.stream != stream || !inflow.shared) continue;
