@@ -51,9 +51,11 @@ absl::Status Prepare(const api::Call& call, const state::ReadTxn& txn, BindingRu
 // administrators of a namespace, who could otherwise reach any address from the servers.
 bool IsSelfContained(const AuthMethod& method);
 // Before the auth method with this key is deleted: deletes its tokens and other objects, if they
-// are too many for one command (large_method.cc). Suspends; the errors are those of
+// are too many for one command (large_removals.cc). Suspends; the errors are those of
 // api::ExecuteBytes.
 absl::Status ShrinkMethod(api::Node& node, const std::string& key);
+// The same for a role and its assignments.
+absl::Status ShrinkRole(api::Node& node, const std::string& id);
 // FailedPrecondition for a policy that only its file may change.
 absl::Status RefuseIfFromFile(const api::Call& call, const Policy& policy);
 

@@ -185,6 +185,9 @@ Answer Delete(Call& call) {
   if constexpr (std::is_same_v<Record, AuthMethod>) {
     if (object) KONSUL_RETURN_IF_ERROR(ShrinkMethod(call.node, key));
   }
+  if constexpr (std::is_same_v<Record, Role>) {
+    if (object) KONSUL_RETURN_IF_ERROR(ShrinkRole(call.node, key));
+  }
   KONSUL_RETURN_IF_ERROR(api::ExecuteAsServer(call.node, Remove{Record::kTable, {key}}).status());
   return api::BoolReply(call.request, true);
 }

@@ -1,4 +1,4 @@
-"""Large nodes, auth methods and namespaces are removed in steps, so that other writes need not wait."""
+"""Large nodes, auth methods, roles and namespaces are removed in steps, so that other writes go on."""
 
 import concurrent.futures
 import itertools
@@ -103,6 +103,24 @@ class AuthMethods(FederationTest):
         one.call("DELETE", "/v1/acl/auth-method/large")
         self.assertEqual(count_tokens(), [0, 1])
         self.assertGreater(last_index(one) - before, 10)
+
+
+class Roles(FederationTest):
+    def test_assignments_go_in_steps(self):
+        admin = self.datacenter("dc1", **acls())
+        unused = "https://localhost:1"  # Nobody logs in.
+        admin.put("/v1/acl/auth-method", {"Name": "sso", "Type": "github", "Config": {
+            "URL": unused, "ClientID": "a", "ClientSecret": "b", "AllowedRedirectURIs": [unused],
+            "AllowedOrganizations": ["c"]}})
+        for name in ("large", "other"):
+            admin.put("/v1/acl/role", {"Name": name})
+        for number, name in enumerate(["large"] * (8 * STEP_ROWS + 1) + ["other"]):
+            admin.put("/v1/acl/assignment",
+                      {"Role": {"Name": name}, "AuthMethod": "sso", "Group": f"g{number}"})
+        before = last_index(admin)
+        admin.call("DELETE", f"/v1/acl/role/{admin.get('/v1/acl/role/name/large')['ID']}")
+        self.assertEqual([each["Role"]["Name"] for each in admin.get("/v1/acl/assignments")], ["other"])
+        self.assertGreater(last_index(admin) - before, 10)
 
 
 class Namespaces(FederationTest):
