@@ -3,7 +3,7 @@
 import json
 import unittest
 
-from harness import ClusterTest
+from harness import Api, ClusterTest
 
 KIB = 1024
 
@@ -67,7 +67,10 @@ class GreedyWrites(ClusterTest):
             self.assertEqual(self.leader.api.request("PUT", "/v1/txn", json.dumps(sets)).status, 200)
 
     def test_a_large_recorded_tree_is_deleted_in_steps_and_not_in_a_transaction(self):
-        request = self.leader.api.request
+        # Hundreds of steps and their pauses take long on a busy machine.
+        patient = Api(self.leader.host, timeout=180)
+        self.addCleanup(patient.close)
+        request = patient.request
 
         def count():
             reply = request("GET", "/v1/kv/t/?keys")

@@ -98,6 +98,7 @@ class AuthMethods(FederationTest):
         one.wait_for_role("standby")
         self.assert_fails(one.request("DELETE", "/v1/acl/auth-method/large"), 500, "read-only")
         self.assertEqual(count_tokens(), [8 * STEP_ROWS + 1, 1])
+        one.wait_for_stream("dr")
         one.put(f"{DR}/promote")
         before = last_index(one)
         one.call("DELETE", "/v1/acl/auth-method/large")
