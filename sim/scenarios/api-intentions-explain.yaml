@@ -180,3 +180,15 @@ spec:
     isolate n1
     causes app | web&stale | true
     heal n1
+
+    # A blocking match watches all its names, although reading a large entry suspends it.
+    ready
+    PUT /v1/config {"Kind":"service-intentions","Name":"a-large","Sources":[$(times 2000 | {"Name":"s#","Action":"deny"} | ,)]}
+    GET /v1/connect/intentions/match?by=destination&name=a-large&name=later
+      let index @X-Consul-Index
+    open match GET /v1/connect/intentions/match?by=destination&name=a-large&name=later&index=$(index)
+    receive match
+      < 0 pending
+    PUT $(exact)?source=web&destination=later {"Action":"deny"}
+    receive match 5s
+      ~ /later "DestinationName":"later"

@@ -91,12 +91,15 @@ absl::StatusOr<Tables> FreezeAll(Call& call) {
 absl::StatusOr<Tables> FreezeSome(Call& call, const std::vector<std::string>& destinations) {
   return api::Freeze(
       call, [&](const state::ReadTxn& txn, state::WatchSet& watches) -> absl::StatusOr<Index> {
+        // All watches come before the first read, which may suspend.
+        for (const std::string& name : destinations) {
+          watches.Key(Table::kConfigEntries, mesh::EntryKey(kServiceIntentions, name));
+        }
         KONSUL_ASSIGN_OR_RETURN(const Index removed,
                                 state::LastRemoval(txn, Table::kConfigEntries));
         Index index = mesh::StoredEntries(txn).index();
         for (const std::string& name : destinations) {
           const std::string key = mesh::EntryKey(kServiceIntentions, name);
-          watches.Key(Table::kConfigEntries, key);
           KONSUL_ASSIGN_OR_RETURN(const auto row, state::FindRow<mesh::Entry>(txn, key));
           index = std::max(index, row ? Index(row->modify_index) : removed);
         }
