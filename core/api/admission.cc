@@ -1,6 +1,7 @@
 #include "core/api/admission.h"
 
 #include <algorithm>
+#include <iterator>
 #include <vector>
 
 #include "absl/algorithm/container.h"
@@ -20,6 +21,7 @@ using Kind = Limiter::Kind;
 constexpr uint64_t kPromptRefusals = 10;  // per second and limiter
 // Up to twice as long, at random: otherwise all connections of a flood would return together.
 constexpr Duration kDelay = 100ms;
+constexpr size_t kSweptPerTurn = 512;
 
 struct Delayed : http::Parked {
   http::Response refusal;
@@ -84,6 +86,12 @@ void Configure(Limiter& limiter, const Limits& limits, Instant now) {
   if (limiter.limits.rate == 0) limiter.available = static_cast<double>(limits.capacity());
   if (limits.suspended) limiter.suspending.WakeAll();
   limiter.limits = limits;
+  limiter.outdated = false;
+}
+
+// No request or watch holds the limiter, and it restricts nothing.
+bool IsUnused(const std::shared_ptr<Limiter>& limiter) {
+  return limiter.use_count() == 1 && limiter->limits == Limits();
 }
 
 }  // namespace
@@ -287,7 +295,12 @@ http::Response Admission::Resume(const http::Request& request) const {
 
 std::shared_ptr<Limiter> Admission::Find(Kind kind, absl::string_view name) {
   Map& map = MapOf(kind);
-  if (const auto known = map.find(name); known != map.end()) return known->second;
+  auto known = map.find(name);
+  if (known != map.end() && known->second->outdated) {
+    Reload(kind, name);
+    known = map.find(name);
+  }
+  if (known != map.end()) return known->second;
   auto limiter = std::make_shared<Limiter>(env_.scheduler, kind, name);
   const Loaded loaded = load_(kind, name);
   limiter->scope = loaded.scope;
@@ -311,19 +324,28 @@ void Admission::Reload(Kind kind, absl::string_view name) {
 void Admission::ReloadAll() {
   for (const Kind kind : {Kind::kNamespace, Kind::kToken}) {
     std::vector<std::string> names;
-    names.reserve(MapOf(kind).size());
-    for (const auto& [name, limiter] : MapOf(kind)) names.push_back(name);
-    absl::c_sort(names);  // the order of wake-ups must not depend on hashes
+    // There can be too many limiters to load in one time slice, so the unused ones wait for Find.
+    for (const auto& [name, limiter] : MapOf(kind)) {
+      limiter->outdated = true;
+      if (!IsUnused(limiter)) names.push_back(name);
+    }
     for (const std::string& name : names) Reload(kind, name);
   }
 }
 
-void Admission::Sweep() {
-  const Instant now = env_.clock.Now();
-  absl::erase_if(tokens_, [&](const auto& each) {
-    return each.second.use_count() == 1 && each.second->limits == Limits() &&
-           each.second->requests.PerSecond(now) == 0;
-  });
+absl::Status Admission::Sweep() {
+  for (auto it = tokens_.begin(); it != tokens_.end();) {
+    const Instant now = env_.clock.Now();
+    for (size_t n = 0; n < kSweptPerTurn && it != tokens_.end(); ++n) {
+      const bool is_idle = IsUnused(it->second) && it->second->requests.PerSecond(now) == 0;
+      it = is_idle ? tokens_.erase(it) : std::next(it);
+    }
+    if (it == tokens_.end()) break;
+    const std::string next = it->first;
+    KONSUL_RETURN_IF_ERROR(env_.scheduler.YieldInBackground());
+    it = tokens_.lower_bound(next);
+  }
+  return absl::OkStatus();
 }
 
 }  // namespace konsul::api

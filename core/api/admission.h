@@ -11,7 +11,7 @@
 #include <string>
 #include <utility>
 
-#include "absl/container/flat_hash_map.h"
+#include "absl/container/btree_map.h"
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
 #include "core/api/endpoint.h"
@@ -61,7 +61,8 @@ struct Limiter {
   const std::string name;  // of a token: its accessor ID
   uint64_t scope = 0;      // of a namespace
   Limits limits;
-  double available = 0;  // requests in the token bucket at `refilled`
+  bool outdated = false;  // Admission::Find loads `limits` again
+  double available = 0;   // requests in the token bucket at `refilled`
   Instant refilled;
   uint64_t watches = 0;
   Window requests, refusals;
@@ -141,12 +142,13 @@ class Admission {
   std::shared_ptr<Limiter> Find(Limiter::Kind kind, absl::string_view name);
   void Reload(Limiter::Kind kind, absl::string_view name);
   void ReloadAll();
-  // Evicts the tokens without limits, watches and recent requests.
-  void Sweep();
+  // Evicts the tokens without limits, watches and recent requests. Suspends; Cancelled.
+  absl::Status Sweep();
   uint64_t token_refusals() const { return token_refusals_; }
 
  private:
-  using Map = absl::flat_hash_map<std::string, std::shared_ptr<Limiter>>;
+  // A hash table of 100,000 tokens would hold the event loop while it grows.
+  using Map = absl::btree_map<std::string, std::shared_ptr<Limiter>>;
 
   Map& MapOf(Limiter::Kind kind) { return kind == Limiter::Kind::kToken ? tokens_ : spaces_; }
   absl::Status Charge(const Endpoint& endpoint, const Call& call, Ticket& ticket, Instant now);

@@ -342,7 +342,7 @@ void Meter::Run() {
     const Instant due = last + SettingsOf(*node_.store.Read()).value_or(Settings()).interval;
     if (absl::IsCancelled(changed_.Wait(due))) return;
     if (node_.env.clock.Now() < due) continue;
-    admission_.Sweep();
+    if (!admission_.Sweep().ok()) return;
     const bool leads = !disabled_ && node_.cluster.Stats().role == raft::Role::kLeader;
     absl::Status status = disabled_ ? Discard() : Send(leads, Instant::Never());
     if (!leads) budgets_.clear();
