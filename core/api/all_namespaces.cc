@@ -16,6 +16,7 @@
 #include "core/api/quorum.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
+#include "core/http/await.h"
 #include "core/state/meta.h"
 
 namespace konsul::api {
@@ -42,8 +43,10 @@ absl::Status Gather(Node& root, http::Response& response, size_t room) {
   using Step = http::BodyStream::Step;
   for (Step step = Step::kMore;
        response.stream != nullptr && step != Step::kEnd && response.body.size() <= room;) {
-    KONSUL_ASSIGN_OR_RETURN(step, response.stream->Next(response.body));
+    std::string chunk;
+    KONSUL_ASSIGN_OR_RETURN(step, response.stream->Next(chunk));
     if (step == Step::kWaits) return NotAList();
+    KONSUL_RETURN_IF_ERROR(http::AppendInSteps(root.env, response.body, chunk));
     KONSUL_RETURN_IF_ERROR(root.env.scheduler.YieldInBackground());
   }
   response.stream = nullptr;
@@ -60,7 +63,7 @@ Answer Concatenate(Node& root, http::Request each, AnswerPart part, uint64_t& in
       root.namespaces == nullptr ? std::vector<std::string>() : root.namespaces->Names();
   names.emplace(names.begin(), kDefaultNamespace);
   std::optional<http::Response> all, absent;
-  std::string items;
+  std::string items = "[";
   for (const std::string& name : names) {
     each.name_space = name;
     http::Response response = part(each, name);
@@ -80,12 +83,16 @@ Answer Concatenate(Node& root, http::Request each, AnswerPart part, uint64_t& in
     absl::string_view list = absl::StripAsciiWhitespace(response.body);
     if (!absl::StartsWith(list, "[")) return NotAList();
     list = absl::StripTrailingAsciiWhitespace(list.substr(1, list.size() - 2));
-    absl::StrAppend(&items, items.empty() || list.empty() ? "" : ",", list);
+    const bool needs_comma = items != "[" && !list.empty();
+    KONSUL_RETURN_IF_ERROR(http::AppendInSteps(root.env, items, needs_comma ? "," : ""));
+    KONSUL_RETURN_IF_ERROR(http::AppendInSteps(root.env, items, list));
+    response.body = std::string();
     if (!all || response.headers.Has(kFilteredHeader)) all = std::move(response);
   }
   http::Response result = all ? *std::move(all) : std::move(absent).value_or(http::Response());
   result.headers.Remove(kNamespaceHeader);
-  if (result.status == 200) result.body = absl::StrCat("[", items, "]");
+  KONSUL_RETURN_IF_ERROR(http::AppendInSteps(root.env, items, "]"));
+  if (result.status == 200) result.body = std::move(items);
   // Deleting a namespace removes its index from the maximum.
   KONSUL_ASSIGN_OR_RETURN(const Index changed,
                           state::LastChange(*root.store.Read(), state::Table::kNamespaces));

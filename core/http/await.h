@@ -2,8 +2,11 @@
 #ifndef KONSUL_CORE_HTTP_AWAIT_H_
 #define KONSUL_CORE_HTTP_AWAIT_H_
 
+#include <string>
+
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/string_view.h"
 #include "core/env/env.h"
 #include "core/http/message.h"
 #include "core/http/reply_memory.h"
@@ -15,6 +18,10 @@ absl::Status AwaitWake(const env::Env& env, Parked& parked);
 
 // Suspends while the request is parked. The response's body may be a stream. Cancelled.
 absl::StatusOr<Response> Await(const env::Env& env, const Handler& handler, Request request);
+
+// Appends `more` to a body that may be large. It suspends between the steps of every long copy,
+// also when the body has to grow, so no other fiber may change either text. Cancelled.
+absl::Status AppendInSteps(const env::Env& env, std::string& body, absl::string_view more);
 
 // Reads the stream of a response, if it has one, into its body. Suspends. OutOfRange beyond
 // `bytes_max`. For a client's request, pass `memory`: the body counts towards it while it grows,
