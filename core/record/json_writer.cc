@@ -172,6 +172,11 @@ void JsonWriter::Null() {
   out_.append("null");
 }
 
+void JsonWriter::Written(absl::string_view value) {
+  Separate();
+  out_.append(value.data(), value.size());
+}
+
 void JsonWriter::Bytes(absl::string_view bytes) {
   if (bytes.empty()) {
     Null();

@@ -41,6 +41,8 @@ class JsonWriter {
   void Decimal(double value);
   void Bool(bool value);
   void Null();
+  // The text of another writer that is not pretty. It is not indented.
+  void Written(absl::string_view value);
   // As base64 with padding (RFC 4648, section 4); null when empty.
   void Bytes(absl::string_view bytes);
 

@@ -50,7 +50,13 @@ def matches(site: Site) -> Load:
     sources = [{"Name": f"s{n}", "Action": "allow"} for n in range(9990)]
     site.send(put("/v1/config", entry("service-intentions", f"s{n}", Sources=sources)) for n in range(64))
     names = "&".join(f"name=s{n}" for n in range(64))
-    return [get(f"/v1/connect/intentions/match?by={side}&{names}") for side in ("source", "destination")]
+
+    def match() -> None:
+        # One at a time, because a match by destination takes most of the memory for responses.
+        with site.client() as client:
+            for side in ("source", "destination") * 2:
+                get(f"/v1/connect/intentions/match?by={side}&{names}").send(client)
+    return match
 
 
 @case("100,000 virtual addresses of a namespace, which is deleted")

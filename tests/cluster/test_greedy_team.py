@@ -2,6 +2,7 @@
 
 import base64
 import contextlib
+import json
 import resource
 import select
 import socket
@@ -48,6 +49,31 @@ class GreedyTeam(ClusterTest):
         for name in ("other", "default"):
             self.assertEqual(self.read(f"ns={name}").status, 200, name)
         self.assertEqual(self.read("ns=greedy").status, 429)
+
+    def test_an_intention_match_that_outgrows_the_reply_memory(self):
+        self.start("-http-reply-memory=16")
+        client = Client(self.server)
+        sources = [{"Name": f"s{n}", "Action": "allow"} for n in range(5000)]
+        client.put("/v1/config?ns=greedy", {"Kind": "service-intentions", "Name": "*", "Sources": sources})
+        match = "/v1/connect/intentions/match?ns=greedy&by=destination"
+        refusal = client.request("GET", match + "".join(f"&name=d{n}" for n in range(64)))
+        self.assertEqual(refusal.status, 429)
+
+        two = client.get(f"{match}&name=a&name=b")
+        self.assertEqual({name: len(found) for name, found in two.items()}, {"a": 5000, "b": 5000})
+        pretty = client.request("GET", f"{match}&name=a&name=b&pretty").body.decode()
+        self.assertTrue(pretty == json.dumps(two, indent=4) + "\n", pretty[:300])
+
+    def test_a_list_of_all_namespaces_that_is_copied_in_steps(self):
+        self.start()
+        client = Client(self.server)
+        values = {(name, f"b/{n}"): f"{name}{n}".encode() * 50_000
+                  for name in ("default", "other") for n in range(8)}
+        for (name, key), value in values.items():
+            client.put(f"/v1/kv/{key}?ns={name}", value)
+        listed = [((row["Namespace"], row["Key"]), base64.b64decode(row["Value"]))
+                  for row in client.get("/v1/kv/b/?recurse&ns=*")]
+        self.assertTrue(listed == list(values.items()), [name for name, _ in listed])
 
     def test_blocking_queries(self):
         self.start(descriptors=400)

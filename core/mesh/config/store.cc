@@ -171,15 +171,24 @@ absl::Status StoredEntries::NoteRemovals() {
   return absl::OkStatus();
 }
 
+absl::StatusOr<std::optional<Entry>> StoredEntries::ReadRow(const std::string& key) {
+  KONSUL_ASSIGN_OR_RETURN(std::optional<Entry> row, state::FindRow<Entry>(txn_, key));
+  if (!row) KONSUL_RETURN_IF_ERROR(NoteRemovals());
+  if (row) index_ = std::max(index_, row->modify_index);
+  reads_.insert(key);
+  return row;
+}
+
+absl::Status StoredEntries::Touch(absl::string_view kind, absl::string_view name) {
+  return ReadRow(EntryKey(kind, name)).status();
+}
+
 absl::StatusOr<const object*> StoredEntries::Find(absl::string_view kind, absl::string_view name) {
   if (name.empty() || absl::StrContains(name, '\0')) return nullptr;
   const std::string key = EntryKey(kind, name);
   auto found = found_.find(key);
   if (found == found_.end()) {
-    KONSUL_ASSIGN_OR_RETURN(const auto row, state::FindRow<Entry>(txn_, key));
-    if (!row) KONSUL_RETURN_IF_ERROR(NoteRemovals());
-    if (row) index_ = std::max(index_, row->modify_index);
-    reads_.insert(key);
+    KONSUL_ASSIGN_OR_RETURN(const auto row, ReadRow(key));
     found = found_.emplace(key, row ? std::optional(row->Json()) : std::nullopt).first;
   }
   return found->second ? &*found->second : nullptr;

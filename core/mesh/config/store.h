@@ -31,6 +31,8 @@ class StoredEntries final : public Entries {
 
   absl::StatusOr<const boost::json::object*> Find(absl::string_view kind,
                                                   absl::string_view name) override;
+  // Affects index() and reads() as Find does, but does not parse the entry.
+  absl::Status Touch(absl::string_view kind, absl::string_view name);
   // What `visit` gets is valid until it returns. It may call Find and ForEach.
   absl::Status ForEach(absl::string_view kind,
                        absl::FunctionRef<absl::Status(const boost::json::object&)> visit) override;
@@ -44,6 +46,7 @@ class StoredEntries final : public Entries {
 
  private:
   absl::Status NoteRemovals();
+  absl::StatusOr<std::optional<Entry>> ReadRow(const std::string& key);
 
   const state::ReadTxn& txn_;
   std::map<std::string, std::optional<boost::json::object>> found_;

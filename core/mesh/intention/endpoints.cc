@@ -21,6 +21,7 @@
 #include "core/base/status.h"
 #include "core/catalog/kept.h"
 #include "core/filter/filter.h"
+#include "core/http/growing_reply.h"
 #include "core/mesh/config/request.h"
 #include "core/mesh/config/store.h"
 #include "core/mesh/intention/feature.h"
@@ -28,7 +29,6 @@
 #include "core/mesh/intention/intention.h"
 #include "core/record/json_view.h"
 #include "core/state/meta.h"
-#include "core/state/rows.h"
 
 namespace konsul::intention {
 namespace {
@@ -95,24 +95,28 @@ absl::StatusOr<Tables> FreezeSome(Call& call, const std::vector<std::string>& de
         for (const std::string& name : destinations) {
           watches.Key(Table::kConfigEntries, mesh::EntryKey(kServiceIntentions, name));
         }
-        KONSUL_ASSIGN_OR_RETURN(const Index removed,
-                                state::LastRemoval(txn, Table::kConfigEntries));
-        Index index = mesh::StoredEntries(txn).index();
-        for (const std::string& name : destinations) {
-          const std::string key = mesh::EntryKey(kServiceIntentions, name);
-          KONSUL_ASSIGN_OR_RETURN(const auto row, state::FindRow<mesh::Entry>(txn, key));
-          index = std::max(index, row ? Index(row->modify_index) : removed);
-        }
-        return index;
+        mesh::StoredEntries entries(txn);
+        for (const std::string& name : destinations)
+          KONSUL_RETURN_IF_ERROR(entries.Touch(kServiceIntentions, name));
+        return entries.index();
       });
 }
 
 // A response of intentions in the order of their precedence.
 class SortedList {
  public:
-  explicit SortedList(const api::FrozenTables& tables) : tables_(tables) {}
+  SortedList(const api::FrozenTables& tables, http::GrowingReply& memory)
+      : tables_(tables), memory_(memory) {}
+  SortedList(const SortedList&) = default;
+  SortedList& operator=(const SortedList&) = delete;
+  // Suspends: after an error, there can be too many rows to free in one time slice.
+  ~SortedList() {
+    while (!rows_.empty() && tables_.Work(api::LongReads::kRowBytes).ok())
+      rows_.erase(rows_.begin());
+  }
 
   // Adds the intentions of `entry`, which may be null, that `wanted` accepts. Suspends.
+  // ResourceExhausted when the memory for responses is full.
   absl::Status Add(const json::object* entry, absl::FunctionRef<bool(const json::value&)> wanted,
                    size_t filter_steps = 0) {
     if (entry == nullptr) return absl::OkStatus();
@@ -130,37 +134,42 @@ class SortedList {
     catalog::CopyJson(intention, text);
     KONSUL_RETURN_IF_ERROR(tables_.Work((4 + filter_steps) * text.size()));
     if (!wanted(intention)) return absl::OkStatus();
-    bytes_ += text.size() + 1;
+    KONSUL_RETURN_IF_ERROR(memory_.Add(text.size() + 1));
     rows_.emplace(-intention.at("Precedence").as_int64(), JsonView(source)["Name"].TextView(),
                   JsonView(entry, "Name").TextView(), text.Take());
     return absl::OkStatus();
   }
 
-  size_t bytes() const { return bytes_; }
-
   // Empties the list. Suspends.
-  absl::Status AppendTo(std::string& out) {
-    out.reserve(out.size() + bytes_ + sizeof("[]}"));
-    out += '[';
-    for (const char* separator = ""; !rows_.empty(); separator = ",") {
+  absl::Status WriteTo(record::JsonWriter& out, bool pretty) {
+    constexpr size_t kParsingCost = 4;
+    out.BeginArray();
+    while (!rows_.empty()) {
       const std::string text = std::move(std::get<3>(rows_.extract(rows_.begin()).value()));
-      absl::StrAppend(&out, separator, text);
-      KONSUL_RETURN_IF_ERROR(tables_.Work(text.size()));
+      pretty ? catalog::CopyJson(json::parse(text), out) : out.Written(text);
+      KONSUL_RETURN_IF_ERROR(tables_.Work((pretty ? kParsingCost : 1) * text.size()));
     }
-    out += ']';
+    out.EndArray();
     return absl::OkStatus();
   }
 
  private:
   const api::FrozenTables& tables_;
+  http::GrowingReply& memory_;
   std::multiset<std::tuple<int64_t, std::string, std::string, std::string>> rows_;
-  size_t bytes_ = 0;
 };
 
-http::Response ListResponse(const Call& call, std::string body) {
-  http::Response response = call.request.HasQuery("pretty")
-                                ? mesh::ValueReply(call.request, json::parse(body))
-                                : http::Response::Json(200, std::move(body));
+// A response whose lists have taken `memory`. `write` may suspend.
+api::Answer ListResponse(const Call& call, const http::GrowingReply& memory,
+                         absl::FunctionRef<absl::Status(record::JsonWriter&, bool pretty)> write) {
+  constexpr size_t kIndentedFactor = 3;
+  const bool pretty = call.request.HasQuery("pretty");
+  record::JsonWriter out(pretty);
+  // Growing a large body would copy it in one time slice. A quoted byte of a name takes up to six.
+  const size_t names = 6 * call.request.target.size();
+  out.Reserve((pretty ? kIndentedFactor : 1) * (memory.size() + names));
+  KONSUL_RETURN_IF_ERROR(write(out, pretty));
+  http::Response response = http::Response::Json(200, out.Take());
   response.headers.Set(kDefaultHeader, DefaultPolicy::Of(call.node).action());
   return response;
 }
@@ -197,15 +206,16 @@ api::Answer List(Call& call) {
     call.caller.filtered |= !visible;
     return visible && (!filter || filter->Keeps(intention));
   };
-  SortedList list(*tables);
+  http::GrowingReply memory(call.node.replies);
+  SortedList list(*tables, memory);
   KONSUL_RETURN_IF_ERROR(
       mesh::StoredEntries(*tables).ForEach(kServiceIntentions, [&](const json::object& entry) {
         return list.Add(&entry, wanted, filter ? filter->steps() : 0);
       }));
   KONSUL_RETURN_IF_ERROR(tables->status());
-  std::string body;
-  KONSUL_RETURN_IF_ERROR(list.AppendTo(body));
-  return ListResponse(call, std::move(body));
+  return ListResponse(call, memory, [&](record::JsonWriter& out, bool pretty) {
+    return list.WriteTo(out, pretty);
+  });
 }
 
 // These add the matches of each name to the list at the same position. They suspend.
@@ -266,24 +276,22 @@ api::Answer Match(Call& call) {
   }
   KONSUL_ASSIGN_OR_RETURN(const Tables tables,
                           by_source ? FreezeAll(call) : FreezeSome(call, covering));
-  std::vector<SortedList> lists(names.size(), SortedList(*tables));
+  http::GrowingReply memory(call.node.replies);
+  std::vector<SortedList> lists(names.size(), SortedList(*tables, memory));
   KONSUL_RETURN_IF_ERROR(by_source ? MatchSources(*tables, rights, names, lists)
                                    : MatchDestinations(*tables, names, lists));
-  std::string body;
-  // Growing a large body would copy it in one time slice. A quoted byte takes at most six.
-  size_t bytes = 0;
-  for (const SortedList& list : lists) bytes += list.bytes();
-  for (const absl::string_view key : keys) bytes += 6 * key.size() + sizeof(R"(,"":[]})");
-  body.reserve(bytes);
-  size_t next = 0;
-  for (const absl::string_view key : keys) {
-    record::JsonWriter quoted(false);
-    quoted.String(key);
-    absl::StrAppend(&body, body.empty() ? "{" : ",", quoted.Take(), ":");
-    KONSUL_RETURN_IF_ERROR(lists[next++].AppendTo(body));
-  }
   KONSUL_RETURN_IF_ERROR(tables->status());
-  return ListResponse(call, std::move(body) + "}");
+  return ListResponse(call, memory, [&](record::JsonWriter& out, bool pretty) -> absl::Status {
+    out.BeginObject();
+    auto list = lists.begin();
+    for (const absl::string_view key : keys) {
+      out.Key(key);
+      KONSUL_RETURN_IF_ERROR(list->WriteTo(out, pretty));
+      ++list;
+    }
+    out.EndObject();
+    return absl::OkStatus();
+  });
 }
 
 api::Answer Check(Call& call) {
