@@ -1,6 +1,9 @@
 """The cases of limits.py for the ACL objects of the default namespace, and for logins."""
 
 import functools
+import http.server
+import ssl
+import threading
 
 import secure
 from deployment import scratch, wait_until
@@ -9,7 +12,7 @@ from limit_site import Request, Site
 
 # isort: split
 from secured import DENY
-from test_acl_login import Key
+from test_acl_login import Handler, Key, openssl
 
 READ = 'key_prefix "" { policy = "read" }'
 
@@ -23,6 +26,23 @@ def method(name: str, *keys: Key, algorithm: str = "ES256") -> dict[str, object]
         "JWTValidationPubKeys": [key.public for key in keys], "JWTSupportedAlgs": [algorithm],
         "BoundAudiences": ["konsul"], "ClaimMappings": {"sub": "name"},
         "ListClaimMappings": {"groups": "groups"}}}
+
+
+def serve_https(site: Site, documents: dict[str, object]) -> tuple[str, str]:
+    """The URL and the certificate of a server for JSON documents by path."""
+    host, path = f"{site.datacenter.subnet}.250", scratch(site.stack) / "provider.pem"
+    certificate = openssl("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
+                          "-subj", "/CN=provider", "-addext", f"subjectAltName=IP:{host}",
+                          "-keyout", str(path))
+    path.write_bytes(path.read_bytes() + certificate)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(path)
+    server = site.stack.enter_context(http.server.ThreadingHTTPServer((host, 0), Handler))
+    server.socket = context.wrap_socket(server.socket, server_side=True)
+    vars(server).update(documents=documents, requests=[])
+    threading.Thread(target=server.serve_forever, daemon=True).start()
+    site.stack.callback(server.shutdown)
+    return f"https://{host}:{server.server_port}", certificate.decode()
 
 
 def binding(selector: str = "") -> Request:
@@ -42,6 +62,29 @@ def tokens(site: Site) -> Load:
     site.send_many(put("/v1/acl/token", {"SecretID": each, "Policies": [{"Name": "p"}]}) for each in secrets)
     site.send_many(get("/v1/kv/a", token=each) for each in secrets)
     return [get("/v1/acl/tokens")]
+
+
+@case("100,000 policies are listed, and one changes", acl=DENY)
+def policy_count(site: Site) -> Load:
+    policy = add_policy(site)
+    built_in = len(site.call("GET", "/v1/acl/policies"))
+    site.send_many(put("/v1/acl/policy", {"Name": f"p{n}", "Rules": READ}) for n in range(built_in, 100_000))
+    site.expect("/v1/acl/policies", 100_000)
+    changes = [put(f"/v1/acl/policy/{policy['ID']}", {"Name": "p", "Rules": rules}) for rules in ("", READ)]
+    return [get("/v1/acl/policies"), *changes]
+
+
+@case("Logins after an identity provider returns 1 MiB of keys", acl=DENY)
+def provider_keys(site: Site) -> Load:
+    add_policy(site)
+    key = Key(scratch(site.stack), "key", "EC")
+    others = [key.jwk() | {"kid": f"k{n:05}"} for n in range(6800)]
+    url, authority = serve_https(site, {"/keys": {"keys": [key.jwk(), *others]}})
+    settings = {"JWKSURL": f"{url}/keys", "JWKSCACert": authority, "JWTSupportedAlgs": ["ES256"],
+                "BoundAudiences": ["konsul"]}
+    site.call("PUT", "/v1/acl/auth-method", {"Name": "m0", "Type": "jwt", "Config": settings})
+    site.send([binding()])
+    return [login(key.sign())]
 
 
 @case("1,000 auth methods; one with 50,000 tokens is deleted", acl=DENY)

@@ -12,7 +12,7 @@ from collections.abc import Callable
 import dataset
 from deployment import DNS_PORT, Failed, fresh_subnet, wait_until
 from limit_cases import Load, case, get, put
-from limit_site import Site
+from limit_site import Request, Site
 
 # isort: split
 from secured import configure
@@ -93,6 +93,23 @@ def subscriptions(site: Site) -> Load:
         dataset.lookup(agent.leader.host, f"s{n}.service.consul")
     return lambda: site.transact(json.dumps({"Check": {"Verb": "set", "Check": dataset.check(
         n % 100, f"s{n}", "warning")}}) for n in range(16_384))
+
+
+@case("A client agent's cache holds 64 MiB in responses of 4 MB, which change")
+def cache_bytes(site: Site) -> Load:
+    def register(name: str, service: int, **fields: object) -> Request:
+        return put("/v1/catalog/register", {"Node": dataset.node_name(service), "SkipNodeUpdate": True,
+                                            "Service": {"ID": name, "Service": f"s{service}", **fields}})
+    services, tags = range(17), [f"{n:0250}" for n in range(64)]
+    site.transact(dataset.nodes(len(services)))
+    site.send(register(f"i{n}", each, Tags=tags) for each in services for n in range(230))
+    agent = Site(site.stack, site.datacenter, site.datacenter.add_agents(1)[0])
+
+    def read_and_change() -> None:
+        for port in range(1, 4):
+            agent.send(get(f"/v1/catalog/service/s{each}?cached") for each in services)
+            site.send(register("changing", each, Port=port) for each in services)
+    return read_and_change
 
 
 @case("9,900 active connections, and requests with 32 KiB of headers")

@@ -1,5 +1,6 @@
 """The cases of limits.py for keys: values, receipts, history, schemas, streams and long reads."""
 
+import concurrent.futures
 import time
 
 from deployment import Failed
@@ -17,6 +18,29 @@ def largest_values(site: Site) -> Load:
     return [put("/v1/kv/large?ns=first", b"x" * 3_000_000), get("/v1/kv/large?ns=first"),
             put("/v1/txn?ns=first", [set_key("large", b"y" * 3_000_000)]),
             put("/v1/txn?ns=first", [set_key(f"t/{n}", b"x" * 24_500) for n in range(128)])]
+
+
+@case("200 connections write 512 KiB each, which exceeds the limit on uncommitted writes")
+def uncommitted(site: Site) -> Load:
+    def write(number: int) -> None:
+        site.call("PUT", f"/v1/kv/k{number % 200}?ns=first", b"%08d" % number * (64 << 10))
+
+    def write_together() -> None:
+        with concurrent.futures.ThreadPoolExecutor(200) as pool:
+            list(pool.map(write, range(1000)))
+    return write_together
+
+
+@case("Clients that read nothing fill the 256 MiB for responses")
+def slow_readers(site: Site) -> Load:
+    site.call("PUT", "/v1/kv/large?ns=first", b"x" * (512 << 10))
+    read = get("/v1/kv/large?raw&ns=first")
+
+    def fill() -> None:
+        for link in site.hold([read] * 1000):
+            link.sendall(read.head() * 20)
+        site.await_metric("konsul_http_refused_replies_total", 1)
+    return fill
 
 
 @case("64 MiB of receipts with transaction results, and 30,000 others; retries are replayed")
