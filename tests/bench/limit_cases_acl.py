@@ -74,11 +74,11 @@ def policy_count(site: Site) -> Load:
     return [get("/v1/acl/policies"), *changes]
 
 
-@case("Logins after an identity provider returns 1 MiB of keys", acl=DENY)
+@case("Logins after an identity provider returns 64 keys in 1 MiB", acl=DENY)
 def provider_keys(site: Site) -> Load:
     add_policy(site)
     key = Key(scratch(site.stack), "key", "EC")
-    others = [key.jwk() | {"kid": f"k{n:05}"} for n in range(6800)]
+    others = [key.jwk() | {"kid": f"k{n}", "x5c": ["A" * 16_400]} for n in range(63)]
     url, authority = serve_https(site, {"/keys": {"keys": [key.jwk(), *others]}})
     settings = {"JWKSURL": f"{url}/keys", "JWKSCACert": authority, "JWTSupportedAlgs": ["ES256"],
                 "BoundAudiences": ["konsul"]}
