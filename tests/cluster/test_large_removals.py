@@ -94,12 +94,16 @@ class AuthMethods(FederationTest):
 
         def count_tokens():
             return [len(one.get(f"/v1/acl/tokens?authmethod={name}")) for name in ("large", "large2")]
-        two.put(f"{DR}/promote")
+
+        def promote(standby):
+            for stream in ("dr", "acl"):
+                standby.wait_for_stream(stream)
+            standby.put(f"{DR}/promote")
+        promote(two)
         one.wait_for_role("standby")
         self.assert_fails(one.request("DELETE", "/v1/acl/auth-method/large"), 500, "read-only")
         self.assertEqual(count_tokens(), [8 * STEP_ROWS + 1, 1])
-        one.wait_for_stream("dr")
-        one.put(f"{DR}/promote")
+        promote(one)
         before = last_index(one)
         one.call("DELETE", "/v1/acl/auth-method/large")
         self.assertEqual(count_tokens(), [0, 1])
