@@ -166,7 +166,7 @@ class Schemas(FederationTest):
         def responded() -> int:
             return len(select.select([each.sock for each in connections.values()], [], [], 0)[0])
 
-        # The writes queue behind the checks, so that none is in Raft when the server pauses.
+        # The writes wait behind the checks.
         for paths in (checks, writes):
             for path in paths:
                 connections[path].send(LARGE[-1:])
@@ -181,8 +181,11 @@ class Schemas(FederationTest):
             results[path] = (reply.status, reply.headers["Retry-After"], reply.read().decode())
         refusal = (429, "1", "Too many large values are being validated on this server; try again")
         self.assertEqual({results[path] for path in checks if results[path][0] != 200}, {refusal})
-        self.assertEqual({results[path] for path in writes}, {refusal})
-        self.assertEqual(root.tree("app/"), {})
+        # A write can overtake the checks. It has then been validated, and the pause may catch it in Raft.
+        overtook = [path.removeprefix("/v1/kv/") for path in writes if results[path] != refusal]
+        self.assertEqual(len(overtook), root.metric("konsul_kv_schema_checks_total", result="valid"), results)
+        self.assertLess(len(overtook), len(writes))
+        self.assertLessEqual(set(root.tree("app/")), set(overtook))
 
     def test_permissions(self) -> None:
         node = self.secured()
