@@ -82,7 +82,7 @@ BUGS = {
     "promise-forgotten": ("promises", "core/raft/raft.cc", {
         "promised_until = moment.now + options.lease_promise;": ""}),
     "failed-txn-applied": ("locks", "core/txn/txn.cc", {"if (outcome.success) {": "if (true) {"}),
-    "ttl-without-leader": ("locks", "core/session/expirer.cc", {"leader_state.leader_known);": "true);"}),
+    "ttl-without-leader": ("locks", "core/session/expirer.cc", {"leader_state.leader_known && ": ""}),
     "late-delay-expiry": ("retaken", "core/session/rules.cc", {" || delay->since != each.since": ""}),
     "cut-at-deletion": ("streams", "core/state/change_log.cc", {
         "floor_ = oldest.": "if (oldest.changes.empty() || oldest.changes.back().row) floor_ = oldest."}),
