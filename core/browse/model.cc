@@ -67,9 +67,11 @@ Health HealthOf(const Check& check) {
 // Of the instance's own checks, or with an empty id of the node's.
 absl::StatusOr<Health> ReadHealth(const FrozenTables& tables, absl::string_view node,
                                   absl::string_view id) {
-  KONSUL_ASSIGN_OR_RETURN(const auto checks, catalog::ListChecks(tables, node, id));
   Health health;
-  for (const catalog::Check& check : checks) health = health.With(HealthOf(check));
+  KONSUL_RETURN_IF_ERROR(catalog::ScanChecks(tables, node, id, [&](const catalog::Check& check) {
+    health = health.With(HealthOf(check));
+    return absl::OkStatus();
+  }));
   return health;
 }
 

@@ -3,6 +3,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "core/api/endpoint.h"
 #include "core/api/filtering.h"
@@ -25,6 +26,15 @@ namespace {
 using api::Answer;
 using api::Call;
 using state::Table;
+
+// Every check has a copy of its instance's tags. Suspends.
+absl::Status FreeInSteps(const api::FrozenTables& tables, std::vector<Check>& checks) {
+  while (!checks.empty()) {
+    KONSUL_RETURN_IF_ERROR(tables.Work(sizeof(std::string) * checks.back().service_tags.size()));
+    checks.pop_back();
+  }
+  return absl::OkStatus();
+}
 
 Answer HealthOfService(Call& call) {
   if (call.rest.empty()) return absl::InvalidArgumentError("Missing service name");
@@ -50,14 +60,12 @@ Answer ChecksOfService(Call& call) {
   const auto write = [=](const api::FrozenTables& tables, const Node& node, const Service& service,
                          record::JsonWriter& json) -> absl::Status {
     if (!HasMeta(node, meta)) return absl::OkStatus();
-    KONSUL_ASSIGN_OR_RETURN(const auto checks, ListChecks(tables, node.name, service.id));
-    for (const Check& check : checks) {
+    return ScanChecks(tables, node.name, service.id, [&](const Check& check) -> absl::Status {
       KONSUL_ASSIGN_OR_RETURN(const bool kept, filter.Keeps(tables, check));
       const size_t before = json.size();
       if (kept) record::WriteJson(check, json);
-      KONSUL_RETURN_IF_ERROR(tables.Work(json.size() - before));
-    }
-    return absl::OkStatus();
+      return tables.Work(json.size() - before);
+    });
   };
   const auto query = [&](const state::ReadTxn& txn, state::WatchSet& watches) {
     return WatchHealth(txn, watches, call.rest);
@@ -112,11 +120,12 @@ absl::StatusOr<WriteInstance> HealthWriter(const http::Request& request) {
   KONSUL_ASSIGN_OR_RETURN(const auto filter, api::RecordFilter::Make<Instance>(request));
   return [=](const api::FrozenTables& tables, Node node, Service service,
              record::JsonWriter& json) -> absl::Status {
-    KONSUL_ASSIGN_OR_RETURN(const auto instance,
+    KONSUL_ASSIGN_OR_RETURN(auto instance,
                             wanted.Pick(tables, std::move(node), std::move(service)));
     if (!instance) return absl::OkStatus();
     KONSUL_ASSIGN_OR_RETURN(const bool kept, filter.Keeps(tables, *instance));
-    return kept ? api::WritePaced(tables, *instance, json) : absl::OkStatus();
+    if (kept) KONSUL_RETURN_IF_ERROR(api::WritePaced(tables, *instance, json));
+    return FreeInSteps(tables, instance->checks);
   };
 }
 

@@ -60,7 +60,7 @@ absl::StatusOr<HealthChange> DepartureOf(const state::ReadTxn& txn, const Servic
     change.owner = owner->second;
   const absl::string_view role = RoleIn(service.tags);
   if (role.empty() || role == kReplicaTag) return change;
-  KONSUL_ASSIGN_OR_RETURN(const auto checks, ListChecks(txn, service.node, service.id));
+  KONSUL_ASSIGN_OR_RETURN(const auto checks, ListChecksWithoutTags(txn, service.node, service.id));
   change.was_primary = std::ranges::any_of(checks, &HasRoles, &Check::type);
   return change;
 }

@@ -22,6 +22,11 @@ struct NodeId {
   static constexpr auto Fields() { return record::List(record::Hidden(&NodeId::id, 0)); }
 };
 
+struct CheckStatus {
+  absl::string_view status;
+  static constexpr auto Fields() { return record::List(record::Hidden(&CheckStatus::status, 3)); }
+};
+
 }  // namespace
 
 absl::StatusOr<std::optional<Node>> FindNode(const ReadTxn& txn, absl::string_view name) {
@@ -41,20 +46,42 @@ absl::StatusOr<std::optional<Service>> FindService(const ReadTxn& txn, absl::str
   return state::FindRow<Service>(txn, state::ServiceKey(node, id));
 }
 
-absl::StatusOr<std::vector<Check>> ListChecks(const ReadTxn& txn, absl::string_view node,
-                                              absl::string_view service) {
-  std::vector<Check> checks;
+absl::Status ScanChecks(const ReadTxn& txn, absl::string_view node, absl::string_view service,
+                        absl::FunctionRef<absl::Status(Check)> visit) {
   absl::Status status;
   const std::string prefix = state::ServiceChecksPrefix(node, service);
   txn.ScanPrefix(state::Table::kServiceChecks, prefix, [&](absl::string_view key, auto) {
     auto check = FindCheck(txn, node, key.substr(prefix.size()));
-    status = check.status();
-    if (!check.ok()) return false;
-    if (*check) checks.push_back(**std::move(check));
-    return true;
+    status = check.ok() && *check ? visit(**std::move(check)) : check.status();
+    return status.ok();
   });
-  KONSUL_RETURN_IF_ERROR(status);
+  return status;
+}
+
+absl::StatusOr<std::vector<Check>> ListChecks(const ReadTxn& txn, absl::string_view node,
+                                              absl::string_view service) {
+  std::vector<Check> checks;
+  KONSUL_RETURN_IF_ERROR(ScanChecks(txn, node, service, [&](Check check) {
+    checks.push_back(std::move(check));
+    return absl::OkStatus();
+  }));
   return checks;
+}
+
+absl::StatusOr<std::vector<Check>> ListChecksWithoutTags(const ReadTxn& txn, absl::string_view node,
+                                                         absl::string_view service) {
+  std::vector<Check> checks;
+  KONSUL_RETURN_IF_ERROR(ScanChecks(txn, node, service, [&](Check check) {
+    check.service_tags = std::vector<std::string>();
+    checks.push_back(std::move(check));
+    return absl::OkStatus();
+  }));
+  return checks;
+}
+
+absl::StatusOr<bool> IsCriticalRow(absl::string_view row) {
+  KONSUL_ASSIGN_OR_RETURN(const CheckStatus check, record::Decode<CheckStatus>(row));
+  return check.status == kCritical;
 }
 
 absl::StatusOr<std::optional<Node>> FindNodeById(const ReadTxn& txn, absl::string_view id) {

@@ -1,6 +1,7 @@
 #include "core/catalog/tables.h"
 
 #include <set>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "core/base/mutation.h"
@@ -81,6 +82,26 @@ absl::Status DeleteCheck(Effects& effects, const Check& check) {
   return TouchWhatItConcerns(effects, check);
 }
 
+// Gives the instance's checks its name and tags. They borrow one copy of the tags in turn.
+absl::Status RelabelChecks(Effects& effects, const Service& service) {
+  std::vector<Check> outdated;  // a scan does not survive a write
+  KONSUL_RETURN_IF_ERROR(ScanChecks(effects.read(), service.node, service.id, [&](Check check) {
+    const std::vector<std::string> stored_tags = std::exchange(check.service_tags, {});
+    const bool is_current = check.service_name == service.name && stored_tags == service.tags;
+    if (!is_current) outdated.push_back(std::move(check));
+    return absl::OkStatus();
+  }));
+  std::vector<std::string> tags = service.tags;
+  for (Check& check : outdated) {
+    check.service_name = service.name;
+    check.modify_index = effects.index().value;
+    check.service_tags.swap(tags);
+    KONSUL_RETURN_IF_ERROR(effects.Put(Check::kTable, check.Key(), record::Encode(check)));
+    check.service_tags.swap(tags);
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 DerivedRow RowOf(const Service& service) {
@@ -114,16 +135,7 @@ absl::Status StoreService(Effects& effects, const Service& service,
   if (!before || (before->name == service.name && before->tags == service.tags)) {
     return absl::OkStatus();
   }
-  // Its checks say whose they are.
-  KONSUL_ASSIGN_OR_RETURN(std::vector<Check> checks,
-                          ListChecks(effects.read(), service.node, service.id));
-  for (const Check& check : checks) {
-    Check renamed = check;
-    renamed.service_name = service.name;
-    renamed.service_tags = service.tags;
-    KONSUL_RETURN_IF_ERROR(state::StoreRow<Check>(effects, std::move(renamed), check));
-  }
-  return absl::OkStatus();
+  return RelabelChecks(effects, service);
 }
 
 absl::Status StoreCheck(Effects& effects, const Check& check, const std::optional<Check>& before) {
@@ -151,7 +163,7 @@ absl::Status RemoveCheck(Effects& effects, const Check& check) {
 absl::Status RemoveService(Effects& effects, const Service& service) {
   KONSUL_ASSIGN_OR_RETURN(HealthChange departure, DepartureOf(effects.read(), service));
   KONSUL_ASSIGN_OR_RETURN(const std::vector<Check> checks,
-                          ListChecks(effects.read(), service.node, service.id));
+                          ListChecksWithoutTags(effects.read(), service.node, service.id));
   for (const Check& check : checks) KONSUL_RETURN_IF_ERROR(DeleteCheck(effects, check));
   KONSUL_RETURN_IF_ERROR(effects.Delete(Table::kServices, service.Key()));
   return Leave(effects, service, std::move(departure));

@@ -199,6 +199,19 @@ TEST_F(ServiceTest, ChecksSayWhoseTheyAre) {
   EXPECT_EQ(TheCheck("a", "ping").create_index, made);
 }
 
+TEST_F(ServiceTest, EveryCheckFollowsTheTagsOfItsInstance) {
+  Run("a", "web", "web");
+  Test("a", "web", "first");
+  Test("a", "web", "second");
+  for (const std::vector<std::string>& tags : {std::vector<std::string>{"v1", "v2"}, {"v3"}, {}}) {
+    Say(Service{.node = "a", .id = "web", .name = "web", .tags = tags});
+    for (const char* id : {"first", "second"}) {
+      EXPECT_EQ(TheCheck("a", id).service_tags, tags) << id;
+      EXPECT_EQ(TheCheck("a", id).modify_index, Now()) << id;
+    }
+  }
+}
+
 TEST_F(ServiceTest, ACheckMayPassToAnotherService) {
   Run("a", "web1", "web");
   Run("a", "db1", "db");

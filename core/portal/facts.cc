@@ -76,8 +76,9 @@ class Collector {
         !caller_.Sees(Resource::kNode, instance->node))
       return absl::OkStatus();
     KONSUL_ASSIGN_OR_RETURN(const auto own,
-                            catalog::ListChecks(tables_, instance->node, instance->id));
-    KONSUL_ASSIGN_OR_RETURN(const auto of_node, catalog::ListChecks(tables_, instance->node, ""));
+                            catalog::ListChecksWithoutTags(tables_, instance->node, instance->id));
+    KONSUL_ASSIGN_OR_RETURN(const auto of_node,
+                            catalog::ListChecksWithoutTags(tables_, instance->node, ""));
     const auto fails = [](const catalog::Check& check) { return check.status == "critical"; };
     // Only an agent lets a TTL expire.
     const bool has_agent = std::ranges::count(of_node, state::kAliveCheck, &catalog::Check::id) > 0;

@@ -158,8 +158,8 @@ absl::Status OnNode(Effects& effects, absl::string_view key,
 absl::Status OnCheck(Effects& effects, absl::string_view key,
                      std::optional<absl::string_view> value) {
   if (value) {
-    KONSUL_ASSIGN_OR_RETURN(const auto check, record::Decode<catalog::Check>(*value));
-    if (check.status != catalog::kCritical) return absl::OkStatus();
+    KONSUL_ASSIGN_OR_RETURN(const bool is_critical, catalog::IsCriticalRow(*value));
+    if (!is_critical) return absl::OkStatus();
   }
   return EndAll(effects, Table::kCheckSessions, absl::StrCat(key, absl::string_view("\0", 1)));
 }

@@ -10,7 +10,8 @@ namespace konsul::timeline {
 absl::Status Member::Count(const state::ReadTxn& tables, const catalog::Service& instance) {
   bool is_healthy = true, is_database = false;
   for (const std::string& owner : {instance.id, std::string()}) {
-    KONSUL_ASSIGN_OR_RETURN(const auto checks, catalog::ListChecks(tables, instance.node, owner));
+    KONSUL_ASSIGN_OR_RETURN(const auto checks,
+                            catalog::ListChecksWithoutTags(tables, instance.node, owner));
     for (const catalog::Check& check : checks) {
       is_healthy &= check.status != catalog::kCritical;
       is_database |= catalog::HasRoles(check.type);

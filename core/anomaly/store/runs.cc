@@ -112,7 +112,7 @@ absl::Status ScanHealth(const state::ReadTxn& txn, const std::string& service,
         absl::StrSplit(key.substr(prefix.size()), absl::MaxSplits('\0', 1));
     Health health{{names.first, names.second}};
     for (const std::string& owner : {names.second, std::string()}) {
-      const auto checks = catalog::ListChecks(txn, names.first, owner);
+      const auto checks = catalog::ListChecksWithoutTags(txn, names.first, owner);
       if (status = checks.status(); !checks.ok()) return false;
       for (const catalog::Check& check : *checks) {
         if (check.id.starts_with(kHoldCheck)) continue;
