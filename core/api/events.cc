@@ -6,6 +6,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "core/api/long_reads.h"
 #include "core/api/namespaces.h"
 #include "core/api/node.h"
 #include "core/base/status.h"
@@ -45,6 +46,7 @@ class EventStream : public http::BodyStream {
     // Whoever streams goes on elsewhere from where he is.
     if (answer_now) return Step::kEnd;
     if (!std::exchange(begun_, true)) out.append(kPreamble);
+    KONSUL_RETURN_IF_ERROR(PaceBacklog());
     std::optional<Event> event;
     if (!IsDeleted()) {
       KONSUL_ASSIGN_OR_RETURN(event, source_->Next());
@@ -52,15 +54,26 @@ class EventStream : public http::BodyStream {
     // Again, because the source may have suspended.
     if (IsDeleted()) event = Event{.name = "namespace-deleted", .data = "{}", .last = true};
     if (!event) {
+      burst_bytes_ = 0;
       wakes = source_->Wait();
       deadline = source_->deadline();
       return Step::kWaits;
     }
     AppendEvent(*event, out);
+    burst_bytes_ += LongReads::kRowBytes + event->data.size();
     return event->last ? Step::kEnd : Step::kMore;
   }
 
  private:
+  // A stream that catches up takes its turns in the background, so that many delay nobody else.
+  absl::Status PaceBacklog() {
+    if (node_ == nullptr || burst_bytes_ < node_->streams.options.piece_bytes / 2) {
+      return absl::OkStatus();
+    }
+    burst_bytes_ = 0;
+    return node_->env.scheduler.YieldInBackground();
+  }
+
   bool IsDeleted() const {
     if (node_ == nullptr || node_->scope == 0) return false;
     const std::shared_ptr<Node> current = node_->root.namespaces->Find(node_->name_space);
@@ -70,6 +83,7 @@ class EventStream : public http::BodyStream {
   const std::unique_ptr<EventSource> source_;
   const Node* const node_;
   bool begun_ = false;
+  size_t burst_bytes_ = 0;  // since it last waited or yielded
 };
 
 }  // namespace

@@ -93,6 +93,22 @@ TEST_F(ChangeLogTest, AReaderGetsWhatConcernsItIndexByIndex) {
   EXPECT_THAT(Drain(*Read({}, 5)), ElementsAre("6: c=no"));
 }
 
+TEST_F(ChangeLogTest, AReaderPausesAmongFewButLargeTransactionsOfOthers) {
+  for (int round = 0; round < 160; ++round) {
+    txn::Txn txn;
+    for (int n = 0; n < 128; ++n) {
+      txn.ops.emplace_back(kv::Op{
+          .verb = kv::Verb::kSet, .key = absl::StrCat("other/", n), .value = absl::StrCat(round)});
+    }
+    ASSERT_EQ(world_.Say(txn), "ok");
+  }
+  Put("a", "x");
+  const auto reader = Read({"a"}, 1);
+  ChangeReader::Batch batch;
+  EXPECT_EQ(reader->Next(kAll, batch), Found::kLookOn);
+  EXPECT_THAT(Drain(*reader), ElementsAre("162: a=x"));
+}
+
 TEST_F(ChangeLogTest, WhatChangesNothingIsNoChange) {
   Put("a", "x");
   Put("a", "x");

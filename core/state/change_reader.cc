@@ -13,6 +13,9 @@ namespace {
 // Groups that are looked at in one call: well below a millisecond.
 constexpr size_t kGroupsInARow = 4096;
 
+// A group with many changes counts as several.
+size_t WeightOf(const ChangeLog::Group& group) { return 1 + group.changes.size() / 4; }
+
 size_t BytesOf(const ChangeLog::Change& change) {
   return change.key.size() + (change.row ? change.row->size() : 0);
 }
@@ -96,9 +99,10 @@ ChangeReader::Found ChangeReader::Next(size_t bytes_max, Batch& batch) {
   if (TooLate()) return Found::kTooLate;
   const auto& groups = log_.groups();
   size_t at = log_.FirstAfter(position_);
-  for (size_t looked = 0; at < groups.size(); ++at, ++looked) {
-    if (looked == kGroupsInARow) return Found::kLookOn;
+  for (size_t looked = 0; at < groups.size(); ++at) {
+    if (looked >= kGroupsInARow) return Found::kLookOn;
     const ChangeLog::Group& group = groups[at];
+    looked += WeightOf(group);
     if (LosesRange(group)) {
       lost_range_ = group.index;
       return Found::kTooLate;
@@ -140,8 +144,9 @@ ChangeReader::Found ChangeReader::NextCoalesced(size_t bytes_max, Batch& batch) 
   add(batch);
   const auto& groups = log_.groups();
   for (size_t at = log_.FirstAfter(position_), looked = 0;
-       at < groups.size() && looked < kGroupsInARow && bytes < bytes_max; ++at, ++looked) {
+       at < groups.size() && looked < kGroupsInARow && bytes < bytes_max; ++at) {
     const ChangeLog::Group& group = groups[at];
+    looked += WeightOf(group);
     if (group.bytes > bytes_max || LosesRange(group)) break;
     Batch more{group.index, false, {}};
     for (size_t i = NextIn(group, 0); i < group.changes.size(); i = NextIn(group, i + 1)) {
