@@ -17,6 +17,7 @@ namespace konsul::api {
 namespace {
 
 constexpr size_t kPieceBytes = 64 << 10;
+constexpr size_t kComparisonWork = 4;  // for FrozenTables::Work
 // The first byte of a cached list.
 constexpr char kWhole = 'w', kFiltered = 'f';
 
@@ -130,8 +131,12 @@ class ListBody final : public http::BodyStream {
       tables_->ScanPrefix(rows_.table, rows_.prefix, add);
     }
     KONSUL_RETURN_IF_ERROR(tables_->status());
-    std::sort(ranked_->begin(), ranked_->end());
-    return status;
+    KONSUL_RETURN_IF_ERROR(status);
+    std::ranges::sort(*ranked_, [&](const auto& a, const auto& b) {
+      tables_->Work(kComparisonWork).IgnoreError();
+      return a < b;
+    });
+    return tables_->status();
   }
 
   absl::Status WriteByKey() {

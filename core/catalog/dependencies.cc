@@ -32,10 +32,10 @@ void ForEachArrow(const std::vector<Dependent>& services,
   std::map<absl::string_view, size_t> places;
   for (const Dependent& service : services) places.emplace(service.name, places.size());
   for (const Dependent& service : services) {
+    const size_t from = places.at(service.name);
     for (const std::string& need : service.needs) {
-      const Dependent& needed = services[places.at(need)];
-      draw(places.at(service.name), places.at(need),
-           !service.cycle.empty() && service.cycle == needed.cycle);
+      const size_t to = places.at(need);
+      draw(from, to, !service.cycle.empty() && service.cycle == services[to].cycle);
     }
   }
 }
@@ -118,7 +118,8 @@ absl::StatusOr<Dependencies> Dependencies::Read(api::Call& call) {
       KONSUL_RETURN_IF_ERROR(builder.Add(text.substr(0, end), text.substr(end + 1)));
     }
   }
-  KONSUL_ASSIGN_OR_RETURN(Dependencies out, builder.Build([] { return absl::OkStatus(); }));
+  KONSUL_ASSIGN_OR_RETURN(
+      Dependencies out, builder.Build([&] { return tables.Work(2 * api::LongReads::kRowBytes); }));
   for (const auto& [key, place] : out.places_) {
     out.services_[place].registered = caller.Sees(api::Resource::kService, key) &&
                                       key.size() <= state::TableStore::kMaxKeySize &&

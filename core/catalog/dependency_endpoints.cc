@@ -23,6 +23,7 @@ api::Answer ListDependencies(api::Call& call) {
   }
   KONSUL_ASSIGN_OR_RETURN(const Dependencies all, Dependencies::Read(call));
   const std::vector<Dependent> services = of ? all.Of(*of) : on ? all.On(*on) : all.All();
+  KONSUL_RETURN_IF_ERROR(call.node.long_reads.Work(services.size() * api::LongReads::kRowBytes));
   if (format == "dot") return http::Response::Text(200, DrawDot(services));
   if (format == "mermaid") return http::Response::Text(200, DrawMermaid(services));
   return api::RecordReply(request, services);

@@ -44,6 +44,12 @@ Editor::Editor(api::Node& node, Set& ca, Provider& provider, Provider* previous)
       previous_(previous),
       now_(node.env.clock.WallNow()) {}
 
+absl::StatusOr<Info> Editor::Inspect(const std::string& certificate) const {
+  // Cancellation must not make a root look invalid, which would drop it.
+  node_.env.scheduler.Yield().IgnoreError();
+  return pki_.Inspect(certificate);
+}
+
 bool Editor::IsPastHalf(const Info& info) const {
   return now_.ns > (info.not_before.ns + kClockSkew.count()) / 2 + info.not_after.ns / 2;
 }
@@ -54,8 +60,8 @@ absl::StatusOr<bool> Editor::NeedsIntermediate(const Root& root) const {
     return true;
   }
   if (mutation::On(Mutation::kIntermediateNotRenewed)) return false;
-  KONSUL_ASSIGN_OR_RETURN(const Info signer, pki_.Inspect(state_.signer.certificate));
-  KONSUL_ASSIGN_OR_RETURN(const Info issuer, pki_.Inspect(root.certificate));
+  KONSUL_ASSIGN_OR_RETURN(const Info signer, Inspect(state_.signer.certificate));
+  KONSUL_ASSIGN_OR_RETURN(const Info issuer, Inspect(root.certificate));
   // One that ends with its root cannot be extended.
   return now_ < signer.not_before || (IsPastHalf(signer) && signer.not_after < issuer.not_after);
 }
@@ -73,7 +79,7 @@ env::Pki::Profile Editor::ProfileOf(absl::string_view role, const std::string& c
 
 absl::StatusOr<Root> Editor::Describe(const std::string& certificate,
                                       const std::string& cluster) const {
-  KONSUL_ASSIGN_OR_RETURN(const Info info, pki_.Inspect(certificate));
+  KONSUL_ASSIGN_OR_RETURN(const Info info, Inspect(certificate));
   Root root{.id = info.id,
             .name = config_.provider == kVault ? "Vault CA Root Cert" : "Consul CA Root Cert",
             .signing_key_id = info.key_id,
@@ -95,7 +101,7 @@ absl::StatusOr<std::string> Editor::SignIntermediate(const Issuer& root, const s
                                                      absl::string_view role,
                                                      const std::string& request,
                                                      Duration lifetime) {
-  KONSUL_ASSIGN_OR_RETURN(const Info info, pki_.Inspect(root.certificate));
+  KONSUL_ASSIGN_OR_RETURN(const Info info, Inspect(root.certificate));
   if (info.not_after <= now_) {
     return absl::FailedPreconditionError("the root certificate has expired: configure a new one");
   }
@@ -108,7 +114,7 @@ absl::StatusOr<std::string> Editor::SignIntermediate(const Issuer& root, const s
 absl::StatusOr<std::string> Editor::Probe(const Issuer& signer, const Root& root) {
   KONSUL_ASSIGN_OR_RETURN(const std::string key, pki_.CreateKey({}));
   KONSUL_ASSIGN_OR_RETURN(const std::string request, pki_.CreateRequest(key));
-  KONSUL_ASSIGN_OR_RETURN(const Info info, pki_.Inspect(signer.certificate));
+  KONSUL_ASSIGN_OR_RETURN(const Info info, Inspect(signer.certificate));
   KONSUL_ASSIGN_OR_RETURN(
       std::string chain,
       provider_.Sign(signer, request,
@@ -129,7 +135,7 @@ absl::StatusOr<std::string> Editor::CrossSign(const std::string& chain, const Ro
   const auto verify = [&](const std::string& more) {
     return pki_.Verify(chain + more, trusted, node_.env.clock.WallNow());
   };
-  KONSUL_ASSIGN_OR_RETURN(const Info old, pki_.Inspect(trusted));
+  KONSUL_ASSIGN_OR_RETURN(const Info old, Inspect(trusted));
   if (old.not_after <= now_ || verify("").ok()) return "";
   absl::Status failure;
   for (const Issuer* issuer : {&state_.root, &state_.signer}) {
@@ -147,7 +153,7 @@ absl::StatusOr<std::string> Editor::CrossSign(const std::string& chain, const Ro
 }
 
 absl::Status Editor::Activate(Root root, Issuer signer) {
-  KONSUL_ASSIGN_OR_RETURN(const Info info, pki_.Inspect(signer.certificate));
+  KONSUL_ASSIGN_OR_RETURN(const Info info, Inspect(signer.certificate));
   if (ca_.active() != nullptr && ca_.active()->id != root.id) HoldOwnLeaves();
   root.active = true;
   root.signing_key_id = info.key_id;
@@ -186,7 +192,7 @@ void Editor::HoldForOthers() {
 
 bool Editor::IsHeld(const Root& root) const {
   const WallTime skewed = After(-2 * kClockSkew);
-  const absl::StatusOr<Info> info = pki_.Inspect(root.certificate);
+  const absl::StatusOr<Info> info = Inspect(root.certificate);
   return info.ok() && skewed < info->not_after &&
          absl::c_any_of(
              state_.holds,
@@ -209,7 +215,7 @@ absl::Status Editor::Adopt(const std::vector<State>& imported) {
   if (ca_.active() == nullptr) return absl::OkStatus();
   const Root active = *ca_.active();
   for (const State& each : imported) {
-    const absl::StatusOr<Info> root = pki_.Inspect(each.root.certificate);
+    const absl::StatusOr<Info> root = Inspect(each.root.certificate);
     if (each.signer.certificate.empty()) {
       if (root.ok() && root->id == active.id) state_.root = each.root;
     } else if (pki_.Verify(each.signer.certificate, active.certificate, now_).ok()) {
@@ -248,7 +254,7 @@ absl::Status Editor::Lead(bool check_root) {
       (!config_.private_key.empty() ||
        (previous_->config.private_key.empty() && previous_->config.key == config_.key))) {
     current = state_.root;
-    KONSUL_ASSIGN_OR_RETURN(const Info info, pki_.Inspect(current.certificate));
+    KONSUL_ASSIGN_OR_RETURN(const Info info, Inspect(current.certificate));
     renew = IsPastHalf(info);
   }
   KONSUL_ASSIGN_OR_RETURN(
@@ -367,7 +373,7 @@ absl::Status Editor::Follow(const Ask& ask) {
         SignerSettings(previous_->config) == SignerSettings(config_)) {
       return Probe(state_.signer, *ca_.active()).status();
     }
-    KONSUL_ASSIGN_OR_RETURN(const Info signer, pki_.Inspect(state_.signer.certificate));
+    KONSUL_ASSIGN_OR_RETURN(const Info signer, Inspect(state_.signer.certificate));
     report.active = ca_.active()->id;
     report.holds.push_back({report.active, "", static_cast<uint64_t>(signer.not_after.ns)});
   }

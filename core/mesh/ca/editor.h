@@ -19,7 +19,7 @@
 namespace konsul::ca {
 
 // Changes a copy of the CA, which the caller commits, or discards after an error. Lives for one
-// update, on one fiber. Its functions suspend when the provider or the primary datacenter does.
+// update, on one fiber. Its functions suspend.
 class Editor {
  public:
   // `provider` is that of the configuration in `ca`, and `previous` that of the stored one: the
@@ -46,6 +46,8 @@ class Editor {
  private:
   bool reconfigured() const { return previous_ != &provider_; }
   WallTime After(Duration duration) const { return {now_.ns + duration.count()}; }
+  // Every step of an update inspects a certificate, so this is where other fibers run.
+  absl::StatusOr<env::Pki::Info> Inspect(const std::string& certificate) const;
   bool IsPastHalf(const env::Pki::Info& info) const;
   absl::StatusOr<bool> NeedsIntermediate(const Root& root) const;
   env::Pki::Profile ProfileOf(absl::string_view role, const std::string& cluster,

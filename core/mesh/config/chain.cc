@@ -87,6 +87,9 @@ bool IsDefault(const json::object& resolver) {
   });
 }
 
+// Following a redirect takes as long as reading this many bytes.
+constexpr size_t kRedirectWork = 512;
+
 // For one chain. Methods that return a string return the key of a node in `nodes_`.
 class Compiler {
  public:
@@ -343,6 +346,7 @@ class Compiler {
       Target next = target.With(JsonView(*resolver, "Redirect").Object());
       if (next != target) {
         ++redirects;
+        KONSUL_RETURN_IF_ERROR(entries_.Work(kRedirectWork));
       } else if (next.subset.empty()) {
         next.subset = JsonView(*resolver, "DefaultSubset").Text();
       }
