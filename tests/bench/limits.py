@@ -16,6 +16,7 @@ import resource
 import statistics
 import time
 from collections.abc import Callable
+from typing import NamedTuple
 
 import limit_cases
 import limit_cases_acl  # noqa: F401 (registers cases)
@@ -36,6 +37,11 @@ CONNECTIONS, PROBE_INTERVAL = 4, 0.005
 PROBED, PLAIN = "/v1/kv/probe?ns=second", "/v1/kv/plain?ns=first"
 
 
+class Latency(NamedTuple):
+    p99_ms: float  # from the planned start of each read, so it includes the connection's backlog
+    slowest_ms: float  # from the actual start
+
+
 @dataclasses.dataclass
 class Result:
     task: str  # that had the longest slice
@@ -43,6 +49,7 @@ class Result:
     elections: int
     plain_p99_ms: float
     p99_ms: float
+    slowest_ms: float
     long_slices: dict[str, float]
 
     def verdicts(self) -> list[str]:
@@ -50,25 +57,28 @@ class Result:
                 SLOWDOWN.verdict(self.p99_ms / self.plain_p99_ms)]
 
 
-def probe(host: str, token: str | None, seconds: float, load_end: pathlib.Path) -> float:
-    """The p99 in milliseconds. It runs in a process of its own, so that the load does not delay it.
+def probe(host: str, token: str | None, seconds: float, load_end: pathlib.Path) -> Latency:
+    """It runs in a process of its own, so that the load does not delay it.
 
     It lasts `seconds`, and until the time in `load_end`, which is empty while the load runs.
     """
     client, times, began = Client(host, None, token), [], time.perf_counter()
+    slowest = 0.0
     for number in itertools.count():
         # From the planned time, so that a stall counts for every request that it delays.
         planned = began + number * PROBE_INTERVAL
         if planned >= max(began + seconds, float(load_end.read_text() or "inf")):
             break
         time.sleep(max(0, planned - time.perf_counter()))
+        sent = time.perf_counter()
         if (reply := client.request("GET", PROBED)).status != 200:
             raise Failed(f"the second team's read: {reply.status} {reply.body[:200]!r}")
         times.append(1000 * (time.perf_counter() - planned))
-    return statistics.quantiles(times, n=100)[98]
+        slowest = max(slowest, 1000 * (time.perf_counter() - sent))
+    return Latency(statistics.quantiles(times, n=100)[98], slowest)
 
 
-def p99_during(site: Site, load: list[Request] | Callable[[], None], seconds: float) -> float:
+def probe_during(site: Site, load: list[Request] | Callable[[], None], seconds: float) -> Latency:
     def repeat(requests: list[Request]) -> None:
         with site.client() as client:
             for request in itertools.cycle(requests):
@@ -113,13 +123,13 @@ def run_case(case: limit_cases.Case, seconds: float) -> Result:
         site.send(Request("PUT", "/v1/namespace", {"Name": name}) for name in ("first", "second"))
         site.send(Request("PUT", target, b"x") for target in (PROBED, PLAIN))
         first_term = read_metrics(site.datacenter)[1]
-        plain = p99_during(site, [Request("GET", PLAIN)], min(seconds, 3))
-        p99 = p99_during(site, case.fill(site), seconds)
+        plain = probe_during(site, [Request("GET", PLAIN)], min(seconds, 3))
+        loaded = probe_during(site, case.fill(site), seconds)
         read_metrics(site.datacenter)  # a scrape is work, too
         slices, term = read_metrics(site.datacenter)
     task = max(slices, key=slices.__getitem__)
     long_slices = {name: round(ms, 1) for name, ms in slices.items() if ms > SLICE.limit / 2}
-    return Result(task, slices[task], term - first_term, plain, p99, long_slices)
+    return Result(task, slices[task], term - first_term, plain.p99_ms, *loaded, long_slices)
 
 
 def measure(options: argparse.Namespace) -> report.Outcome:
@@ -132,14 +142,15 @@ def measure(options: argparse.Namespace) -> report.Outcome:
             result = results[name] = run_case(case, options.seconds)
         except (Failed, OSError, AssertionError) as error:
             verdicts.append(report.FAILED)
-            rows.append([f"`{name}`", case.about, str(error), "", "", report.marked(report.FAILED)])
+            rows.append([f"`{name}`", case.about, str(error), "", "", "", report.marked(report.FAILED)])
             continue
         verdicts += result.verdicts()
         verdict = report.MISSED if report.MISSED in result.verdicts() else report.MET
         rows.append([f"`{name}`", case.about, f"{result.slice_ms:.1f}, `{result.task}`",
                      str(result.elections), f"{result.p99_ms:.1f}; {result.plain_p99_ms:.1f}",
-                     report.marked(verdict)])
-    head = ["Case", "Limits", "Longest slice, CPU ms", "Elections", "p99, ms; with plain reads", "Verdict"]
+                     f"{result.slowest_ms:.0f}", report.marked(verdict)])
+    head = ["Case", "Limits", "Longest slice, CPU ms", "Elections", "p99, ms; with plain reads",
+            "Slowest read, ms", "Verdict"]
     return report.Outcome([report.table(head, rows, options.markdown)], results, verdicts)
 
 
