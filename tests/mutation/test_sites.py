@@ -1,11 +1,13 @@
 """Tests of the generator of mutations."""
 
+import itertools
 import pathlib
 import subprocess
 import tempfile
 import unittest
 
 import sites
+import targeted
 
 HERE = pathlib.Path(__file__).resolve().parent
 
@@ -67,6 +69,15 @@ class Sites(unittest.TestCase):
         self.assertEqual([(site.kind, site.original, n) for site, n in zip(found, counts, strict=True)],
                          [("boundary", "i < 5", 1), ("negate", "i > 0 && i != 3", 5), ("drop", "i > 0", 1),
                           ("drop", "i != 3", 1), ("boundary", "i > 0", 1), ("remove", "++n;", 3)])
+
+
+class Targeted(unittest.TestCase):
+    def test_every_bug_still_changes_its_file(self) -> None:
+        for name, (_, *edits) in targeted.BUGS.items():
+            for path, replacements in itertools.batched(edits, 2, strict=True):
+                with self.subTest(name):
+                    self.assertNotEqual(targeted.plant(name, path, replacements),
+                                        (targeted.ROOT / path).read_bytes())
 
 
 if __name__ == "__main__":
