@@ -1,6 +1,7 @@
 #include "core/state/overlay.h"
 
 #include <algorithm>
+#include <string_view>
 
 #include "absl/strings/match.h"
 #include "core/base/status.h"
@@ -9,6 +10,7 @@ namespace konsul::state {
 namespace {
 
 // absl's string_view is not one that std::less<> compares with std::string.
+std::string_view Comparable(absl::string_view text) { return {text.data(), text.size()}; }
 std::string Owned(absl::string_view text) { return std::string(text); }
 
 // The first key after all that begin with `prefix`; nothing if there can be none.
@@ -43,7 +45,7 @@ void Overlay::ScanBase(
 }
 
 std::optional<absl::string_view> Overlay::Get(Table table, absl::string_view key) const {
-  const auto it = Of(table).find(Owned(key));
+  const auto it = Of(table).find(Comparable(key));
   if (it == Of(table).end()) {
     return Hiding(table, key) == nullptr ? base_.Get(table, key) : std::nullopt;
   }
@@ -53,7 +55,7 @@ std::optional<absl::string_view> Overlay::Get(Table table, absl::string_view key
 
 void Overlay::Scan(Table table, absl::string_view from,
                    const std::function<bool(absl::string_view, absl::string_view)>& visit) const {
-  auto next = Of(table).lower_bound(Owned(from));
+  auto next = Of(table).lower_bound(Comparable(from));
   const auto end = Of(table).end();
   bool more = true;
   // Those of the changes before `key`, and whether `key` itself is among them.

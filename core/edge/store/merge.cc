@@ -85,6 +85,8 @@ absl::Status StampKeyWrite(Effects& effects, absl::string_view key,
                            std::optional<absl::string_view> value) {
   if (!effects.read().Get(state::Table::kMeta, state::InfoOf(Site::kTable).changed))
     return absl::OkStatus();
+  // A namespace has all indexes from its creation, also without edge nodes.
+  if (!HasRowUnder(effects.read(), "")) return absl::OkStatus();
   const std::string row = StampKey(key);
   KONSUL_ASSIGN_OR_RETURN(const Stamp before, ReadState<Stamp>(effects.read(), row));
   if (IsShared(effects.read(), key))
