@@ -116,7 +116,8 @@ absl::StatusOr<std::vector<Line>> VisibleLines(const Call& call, const api::Froz
     }
     lines.push_back({service, deleted, std::move(series)});
   }
-  absl::c_stable_sort(lines, [](const Line& a, const Line& b) {
+  absl::c_stable_sort(lines, [&](const Line& a, const Line& b) {
+    tables.Work(api::LongReads::kRowBytes / 8).IgnoreError();  // the caller checks the status
     return a.series.name_space < b.series.name_space;
   });
   return lines;
